@@ -51,6 +51,7 @@ Architecture: ${DEBIAN_ARCHITECTURE}
 Maintainer: ${MAINTAINER}
 Installed-Size: ${sizes.reduce((sum, size) => sum + size)}
 Depends: ${[...depends, "passwd"].sort().join(", ")}
+Recommends: curl, openssh-client
 Section: httpd
 Priority: optional${homepage ? `\nHomepage: ${homepage}` : ""}
 Description: ${SUMMARY}

@@ -9,6 +9,7 @@ import { join, posix } from "node:path";
 import { ERRORS, type ErrorId } from "../apps/cli/src/errors.js";
 import { MACHINE_ERRORS } from "../apps/cli/src/errors/machine.js";
 import { RELEASE_ERRORS } from "../apps/cli/src/errors/release.js";
+import { SITE_ERRORS } from "../apps/cli/src/errors/site.js";
 import { TOMCAT_ERRORS } from "../apps/cli/src/errors/tomcat.js";
 import { TRANSFER_ERRORS } from "../apps/cli/src/errors/transfer.js";
 import { CONFIG_KEYS, type ConfigKey } from "../packages/sidecar/src/config/keys.js";
@@ -73,6 +74,7 @@ export function errorTables(): Regions {
     ),
     "The command": tableOf(
       entries(RELEASE_ERRORS).filter(isOfSite),
+      entries(SITE_ERRORS),
       entries({ ...COMMAND_ERRORS, ...VERIFY_ERRORS, ...TRANSFER_ERRORS, ...JAR_ERRORS }),
     ),
     "HTTP endpoints": tableOf(entries(HTTP_ERRORS)),

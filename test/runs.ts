@@ -94,6 +94,7 @@ export const PARTS: Readonly<Record<string, string[]>> = {
     "test/processes/kit/{ci,gaps-reporter,seed-pool}.test.ts",
   ],
   simulation: ["test/processes/simulation/**"],
+  setup: ["test/systems/setup/**"],
   machines: ["**/*.installed.test.ts"],
   node: [
     "**/*.packed.test.ts",

@@ -24,6 +24,7 @@ jobs:
             quick,
             defects,
             simulation,
+            setup,
             machines,
             node,
             deploys,

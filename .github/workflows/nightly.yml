@@ -78,6 +78,7 @@ jobs:
             quick,
             defects,
             simulation,
+            setup,
             machines,
             node,
             deploys,

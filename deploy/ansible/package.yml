@@ -13,12 +13,6 @@
       .deb: [apt-get, install, --simulate, -y, --allow-downgrades]
       .rpm: [dnf, install, --assumeno]
     session_mesh_unchanged: already the newest version|Nothing to do
-    session_mesh_units: "{{ session_mesh_running.stdout_lines | default([]) }}"
-    session_mesh_earlier: "{{ (session_mesh_now.stdout | default('', true) or '{}') | from_json }}"
-    session_mesh_serving: "{{ session_mesh_earlier.applications | default([])
-      | selectattr('state', 'eq', 'serving') | list }}"
-    session_mesh_served_here: "{{ session_mesh_serving
-      | selectattr('node', 'eq', session_mesh_earlier.node | default('')) | map(attribute='name') | list }}"
   block:
     - name: Refuse another kind of file, or of pause
       ansible.builtin.fail:
@@ -47,25 +41,6 @@
       vars:
         session_mesh_is_guarded: "{{ not session_mesh_allow_downtime | default(false) | bool and
           session_mesh_trial.stdout | default('') is not search(session_mesh_unchanged) }}"
-    # The jar of 0.19 hands its users over only when Tomcat stops, and that package's status lacks
-    # `servedOnlyHere`. If the users have no other Tomcat, a stop would only lengthen their outage.
-    - name: Find the Tomcats that must stop before their sidecar does
-      when:
-        - session_mesh_stranded | length == 0
-        - session_mesh_earlier.servedOnlyHere is not defined
-        - session_mesh_serving | rejectattr('node', 'eq', session_mesh_earlier.node | default(''))
-          | selectattr('name', 'in', session_mesh_served_here) | list | length > 0
-      ansible.builtin.shell: |
-        for file in /etc/systemd/system/*.d/10-session-mesh.conf; do
-          unit=$(basename "$(dirname "$file")" .d)
-          if test -e "$file" && systemctl is-active "$unit" >/dev/null; then echo "$unit"; fi
-        done
-      register: session_mesh_running
-      changed_when: false
-    - name: Stop those Tomcats
-      when: session_mesh_units | length > 0
-      ansible.builtin.command:
-        argv: "{{ ['systemctl', 'stop'] + session_mesh_units }}"
     - name: Run the package manager
       when: session_mesh_stranded | length == 0
       ansible.builtin.command:
@@ -74,10 +49,6 @@
       register: session_mesh_install
       changed_when: session_mesh_install.stdout is not search(session_mesh_unchanged)
       failed_when: false
-    - name: Start those Tomcats again, even if the package was not installed
-      when: session_mesh_units | length > 0
-      ansible.builtin.command:
-        argv: "{{ ['systemctl', 'start'] + session_mesh_units }}"
     - name: Remove the copy
       ansible.builtin.file: { path: "{{ session_mesh_folder.path }}", state: absent }
       changed_when: false
@@ -121,23 +92,6 @@
           ansible.builtin.fail:
             msg: The sidecar on {{ inventory_hostname }} is not ready. Run `session-mesh doctor` there.
           when: session_mesh_status is failed
-        - name: Wait until those Tomcats serve again
-          when: session_mesh_units | length > 0
-          ansible.builtin.command: session-mesh status --json
-          register: session_mesh_after
-          until: session_mesh_served_here is subset(
-            ((session_mesh_after.stdout or '{}') | from_json).applications | default([])
-            | selectattr('node', 'eq', session_mesh_earlier.node)
-            | selectattr('state', 'eq', 'serving') | map(attribute='name') | list)
-          retries: 120
-          delay: 2
-          changed_when: false
-          failed_when: false
-        - name: Refuse to go on without those Tomcats
-          ansible.builtin.fail:
-            msg: An application on {{ inventory_hostname }} does not serve after Tomcat's restart.
-              Run `session-mesh status` to see which, and read Tomcat's log there.
-          when: session_mesh_after is failed
         - name: Wait until the balancer has taken this host back
           ansible.builtin.wait_for:
             timeout: "{{ session_mesh_pause | default(6) }}"

@@ -15,6 +15,7 @@ import { errorMessage } from "./errors.js";
 import { CONFIG_FILE } from "./host/layout.js";
 import { SetupError } from "./host/setup-error.js";
 import { disableIfRetired } from "./machine/machine.js";
+import { STEP_VARIABLE } from "./site/stage.js";
 
 /** `EX_CONFIG` of sysexits.h. */
 const WRONG_CONFIGURATION = 78;
@@ -29,6 +30,8 @@ for (const stream of [process.stdout, process.stderr]) stream.on("error", () => 
 await run(process.argv.slice(2)).catch(fail);
 
 async function run(args: readonly string[]): Promise<void> {
+  const step = process.env[STEP_VARIABLE];
+  if (step) return (await import("./site/steps/steps.js")).runStep(step);
   for (const line of repairVariables(process)) log(`session-mesh: ${line}`);
   process.exitCode = await runCommand(args, {
     handlers: sidecarHandlers(log),

@@ -3,12 +3,14 @@ import { ConfigError, SERVER_ERRORS } from "@session-mesh/sidecar";
 import { messageOf, type MessageValues } from "session-mesh/internal";
 import { MACHINE_ERRORS } from "./errors/machine.js";
 import { RELEASE_ERRORS } from "./errors/release.js";
+import { SITE_ERRORS } from "./errors/site.js";
 import { TOMCAT_ERRORS } from "./errors/tomcat.js";
 import { TRANSFER_ERRORS } from "./errors/transfer.js";
 
 type Catalog = typeof SERVER_ERRORS &
   typeof MACHINE_ERRORS &
   typeof RELEASE_ERRORS &
+  typeof SITE_ERRORS &
   typeof TOMCAT_ERRORS &
   typeof TRANSFER_ERRORS;
 
@@ -17,6 +19,7 @@ export const ERRORS: Catalog = {
   ...SERVER_ERRORS,
   ...MACHINE_ERRORS,
   ...RELEASE_ERRORS,
+  ...SITE_ERRORS,
   ...TOMCAT_ERRORS,
   ...TRANSFER_ERRORS,
 };

@@ -182,7 +182,7 @@ export function copyPackages(out: string, ...endings: string[]): void {
   }
 }
 
-const GUIDE = ["TOMCAT", "PROXIES", "TOMCAT-MAINTENANCE"]
+const GUIDE = ["TOMCAT-BY-HAND", "PROXIES", "TOMCAT-MAINTENANCE"]
   .map((page) => readFileSync(join(ROOT, `docs/guides/${page}.md`), "utf8"))
   .join("");
 

@@ -4,7 +4,10 @@ import { proxyLines, READINESS_PATH } from "../../../apps/demo/src/tomcat/apache
 import { backendLines } from "../../../apps/demo/src/tomcat/haproxy.js";
 import { blocksOf, sectionOf } from "../../kit/manual.js";
 
-const step = sectionOf("docs/guides/TOMCAT.md", "6. Configure Apache and the load balancer");
+const step = sectionOf(
+  "docs/guides/TOMCAT-BY-HAND.md",
+  "6. Configure Apache and the load balancer",
+);
 
 test("HAProxy's backend is that of the Tomcat guide", () => {
   const servers = { one: "10.0.0.5:80", two: "10.0.0.6:80" };

@@ -218,29 +218,10 @@ describe.skipIf(isMissing)("an upgrade by Ansible", { timeout: 300_000 }, () => 
   });
 
   const both = statusOf("one", READY, "one serving", "two serving");
-  const failed = statusOf("one", READY, "one failed", "two serving");
-  const RESTARTED = "stop tomcat10.service\none\nstart tomcat10.service\n";
 
-  test.each<[string, Hosts, number, string]>([
-    ["is stopped during the upgrade of its package", { one: [both] }, 0, `${RESTARTED}two\n`],
-    ["ends the play if it does not serve again", { one: [both, both, failed] }, 2, RESTARTED],
-    ["is started again if the package fails", { one: [both], isDamaged: true }, 2, RESTARTED],
-    [
-      "keeps running if it is the site's only one",
-      { one: [statusOf("one", READY, "one serving", "two unknown")] },
-      0,
-      "one\ntwo\n",
-    ],
-    [
-      "keeps running once the package is a later one",
-      { one: [{ ...both, servedOnlyHere: [] }] },
-      0,
-      "one\ntwo\n",
-    ],
-  ])("a Tomcat of 0.19 %s", async (_, hosts, exit, steps) => {
-    const two = [statusOf("two", READY, "one serving", "two serving")];
-    const { code, output, installed } = await upgrade("", { two, connected: "one", ...hosts });
-    expect([code, installed], output).toEqual([exit, steps]);
+  test("ends the play if the package fails, and restarts no Tomcat", async () => {
+    const hosts = { one: [both], connected: "one", isDamaged: true };
+    expect(await upgrade("", hosts)).toMatchObject({ code: 2, installed: "one\n" });
   });
 
   test("refuses if the sidecar names an application that only this host serves", async () => {

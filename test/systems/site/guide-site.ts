@@ -26,10 +26,10 @@ export const blocks = (page: string, heading: string, language = "sh"): string[]
   blocksOf(sectionOf(`docs/guides/${page}.md`, heading), language).map(withAddresses);
 
 export const PROXY_STEP = "6. Configure Apache and the load balancer";
-export const [PROXY_LINES = ""] = blocks("TOMCAT", PROXY_STEP, "apache");
-export const [NEW_CHECK = ""] = blocks("TOMCAT", PROXY_STEP, "haproxy");
+export const [PROXY_LINES = ""] = blocks("TOMCAT-BY-HAND", PROXY_STEP, "apache");
+export const [NEW_CHECK = ""] = blocks("TOMCAT-BY-HAND", PROXY_STEP, "haproxy");
 export const OLD_CHECK = NEW_CHECK.replace(/GET \S+/, "GET /shop/cart");
-const [SITE_FILE = ""] = blocks("TOMCAT", "7. Restart a Tomcat, and stay logged in", "ini");
+const [SITE_FILE = ""] = blocks("TOMCAT-BY-HAND", "7. Restart a Tomcat, and stay logged in", "ini");
 
 /** The command has printed the lines that the section shows, except for names and numbers. */
 export function expectShown(page: string, heading: string, output: string): void {

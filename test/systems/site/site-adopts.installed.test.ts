@@ -24,15 +24,15 @@ import {
 import { guide } from "../../kit/sites/machines.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 
-const LIVE = "TOMCAT-LIVE-SITE";
-const HELD_STEP = "4. Restart each Tomcat with the new session manager";
+const LIVE = "TOMCAT-BY-HAND";
+const HELD_STEP = "Restart each Tomcat";
 const [KEEP = ""] = blocks(LIVE, "If you cannot hold requests");
-const [HOLDING = "", LAST_CHECK] = blocks(LIVE, "The steps", "haproxy");
+const [HOLDING = ""] = blocks(LIVE, "Make HAProxy hold requests", "haproxy");
 const [HELD_RESTART = ""] = blocks(LIVE, HELD_STEP);
 
 const RESTART_STEP = "7. Restart a Tomcat, and stay logged in";
-const [RESTART = ""] = blocks("TOMCAT", RESTART_STEP);
-const [DEPLOY = ""] = blocks("TOMCAT", "8. Deploy a WAR");
+const [RESTART = ""] = blocks("TOMCAT-BY-HAND", RESTART_STEP);
+const [DEPLOY = ""] = blocks("TOMCAT", "4. Deploy a WAR");
 
 const LOGIN = new URLSearchParams({ action: "login", user: "ada", password: "demo" });
 
@@ -67,16 +67,20 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
   test("prints what the guide's steps 2 to 4 show", async () => {
     const install = guide("apt install").replace(/_\S+\.deb/, "_*.deb");
     const [installed] = await Promise.all([one.run(install), two.run(install)]);
-    expectShown("TOMCAT", "2. Install the package", installed);
+    expectShown("TOMCAT-BY-HAND", "2. Install the package", installed);
     await one.run(`curl -fs -b jar -c jar -d '${LOGIN}' localhost/shop/
       curl -fs -b jar -d action=add localhost/shop/`);
     const surveyed = await one.run(guide("session-mesh tomcat check"));
-    expectShown("TOMCAT", "3. Check your application", surveyed);
+    expectShown("TOMCAT-BY-HAND", "3. Check your application", surveyed);
     await one.run(guide("session-mesh init"));
     two.write("/root/join-token", one.read("/etc/session-mesh/join-token"));
     await two.run(guide("session-mesh join"));
     await two.run("session-mesh status --wait 90");
-    expectShown("TOMCAT", "4. Start the sidecars", await two.run(guide("session-mesh status")));
+    expectShown(
+      "TOMCAT-BY-HAND",
+      "4. Start the sidecars",
+      await two.run(guide("session-mesh status")),
+    );
   });
 
   test("keeps the cart of a user who reads during the restart, but not of one who clicks", async () => {
@@ -105,7 +109,6 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
   });
 
   test("fails no request and loses no cart while HAProxy holds the requests", async () => {
-    expect([...blocks(LIVE, "The steps", "apache"), LAST_CHECK]).toEqual([PROXY_LINES, NEW_CHECK]);
     for (const server of [one, two]) {
       server.write("/etc/apache2/shop.conf", PROXY_LINES);
       await server.run("systemctl reload apache2");
@@ -140,8 +143,8 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
     await submit(new URLSearchParams({ action: "add" }));
 
     await untilPasses(one, "session-mesh doctor | grep -q 'gets a health check every 2 s'");
-    expectShown("TOMCAT", PROXY_STEP, await one.run(guide("session-mesh doctor")));
-    expectShown("TOMCAT", RESTART_STEP, await one.run(guide("session-mesh status")));
+    expectShown("TOMCAT-BY-HAND", PROXY_STEP, await one.run(guide("session-mesh doctor")));
+    expectShown("TOMCAT-BY-HAND", RESTART_STEP, await one.run(guide("session-mesh status")));
 
     const cookies = join(site.folder, "cookie.txt");
     writeFileSync(cookies, ada.cookieHeader);
@@ -153,7 +156,7 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
 
     for (const server of [one, two]) await server.run("cp shop-2.war shop.war");
     copyFileSync(join(site.folder, "shop-2.war"), join(site.folder, "shop.war"));
-    for (const output of await site.run(DEPLOY)) expectShown("TOMCAT", "8. Deploy a WAR", output);
+    for (const output of await site.run(DEPLOY)) expectShown("TOMCAT", "4. Deploy a WAR", output);
     expect(await page()).toMatch(/Logged in as ada.*in your cart: 1 .*Served by web\d/s);
     await submit(new URLSearchParams({ action: "logout" }));
     expect(await page()).toMatch(/Log in.*in your cart: 0 /s);

@@ -26,8 +26,8 @@ import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 const whyNot = await whyNoSite();
 if (whyNot) process.stderr.write(`The growth of the guide's site is not tested: ${whyNot}\n`);
 
-const [DISCONNECT = "", REMOVE = ""] = blocks("TOMCAT-MAINTENANCE", "Remove session-mesh");
-const [ACCEPT_404 = ""] = blocks("TOMCAT-MAINTENANCE", "Remove session-mesh", "haproxy");
+const [DISCONNECT = "", REMOVE = ""] = blocks("TOMCAT-BY-HAND", "Remove session-mesh");
+const [ACCEPT_404 = ""] = blocks("TOMCAT-BY-HAND", "Remove session-mesh", "haproxy");
 
 /** A second instance, whose root application is another than that of the first. */
 const ADD_STAFF = `
@@ -63,7 +63,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
   }, MINUTES);
 
   test("has printed what the guide shows for `tomcat install`", () => {
-    expectShown("TOMCAT", "5. Connect Tomcat", installed);
+    expectShown("TOMCAT-BY-HAND", "5. Connect Tomcat", installed);
   });
 
   test("keeps the logins of a second instance apart, and tells its Tomcats apart", async () => {

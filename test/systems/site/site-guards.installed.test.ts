@@ -60,7 +60,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
       const before = await one.run(state);
       const keys = "until grep -qs 'in 8 s\\|Script done' screen; do sleep 0.1; done; printf '\\3'";
       const { code, output } = await one.try(`rm -f screen; (${keys}) | ${atTerminal(command)}`);
-      expect(output).toMatch(/Warning: .*TOMCAT-LIVE-SITE\.md.*in 10 s.*SM_SETUP_INTERRUPTED/s);
+      expect(output).toMatch(/Warning: .*TOMCAT-BY-HAND\.md.*in 10 s.*SM_SETUP_INTERRUPTED/s);
       expect(code).toBe(1);
       expect(await one.run(state)).toBe(before);
     },

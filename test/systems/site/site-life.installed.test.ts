@@ -34,7 +34,7 @@ if (!hasHistory) process.stderr.write("The site is not upgraded: the repository 
 
 const RESTART = /-- (session-mesh roll .*)/.exec(blocks("TOMCAT-DEPLOYS", "Verify").join(""))![1]!;
 const [DEPLOY = ""] = blocks("TOMCAT-DEPLOYS", "Deploy a WAR");
-const [UPGRADE = ""] = blocks("UPGRADING", "A Tomcat site");
+const [UPGRADE = ""] = blocks("TOMCAT-BY-HAND", "Upgrade");
 
 const site = new GuideSite();
 let [one, two] = [] as unknown as [SystemdServer, SystemdServer];

@@ -28,7 +28,7 @@ import { hasHistory, previousPackage } from "./previous-package.js";
 const CONNECTOR =
   '<Connector protocol="AJP/1.3" address="127.0.0.1" port="8009" secretRequired="false"/>';
 const AJP_LINES = blocks("PROXIES", "AJP and mod_jk", "apache");
-const [UPGRADE = ""] = blocks("UPGRADING", "A Tomcat site");
+const [UPGRADE = ""] = blocks("TOMCAT-BY-HAND", "Upgrade");
 
 const whyNot = hasHistory
   ? await whyNoSite("/usr/lib/apache2/modules/mod_jk.so")

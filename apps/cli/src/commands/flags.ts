@@ -13,8 +13,11 @@ const OWN_FLAGS = {
   alone: {},
   balancer: { value: "NETWORK" },
   discardSessions: {},
+  dryRun: {},
   force: {},
   fromToken: {},
+  held: {},
+  hold: { isNegated: true },
   hosts: { value: "HOSTS" },
   keepSessions: {},
   memory: {

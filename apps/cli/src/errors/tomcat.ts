@@ -49,7 +49,8 @@ export const TOMCAT_ERRORS = {
   },
   SM_SETUP_INTERRUPTED: {
     problem: "The installation was interrupted, and Tomcat runs unchanged.",
-    remedy: "To keep its users logged in, follow docs/guides/TOMCAT-LIVE-SITE.md.",
+    remedy:
+      "To keep its users logged in, follow docs/guides/TOMCAT-BY-HAND.md#keep-users-who-click.",
   },
   SM_SETUP_TOMCAT_RUNS: {
     problem:

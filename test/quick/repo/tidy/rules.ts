@@ -44,7 +44,8 @@ const SIDECAR_LAYERS = `
 /** The folders and files of the command, from the bottom up. */
 const CLI_LAYERS = `
   errors commands/flags commands/table host machine transfer
-  tomcat/local tomcat/install tomcat/release tomcat/keep tomcat rollout doctor commands cli main`;
+  tomcat/local tomcat/install tomcat/release tomcat/keep tomcat rollout
+  site/stage site/steps site doctor commands cli main`;
 
 /** The folders and files of the visualizer, from the bottom up. */
 const VISUALIZER_LAYERS = `

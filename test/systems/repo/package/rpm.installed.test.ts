@@ -25,7 +25,7 @@ test(
     const pid = async () => Number(await server.run("systemctl show -P MainPID session-mesh"));
 
     expect(await server.run("rpm -qpR /tmp/*.rpm")).toMatch(/^glibc >= 2\.\d+$/m);
-    expect(await rpm("--install")).toContain("Next, run `session-mesh init`");
+    expect(await rpm("--install")).toContain("run `session-mesh init`");
     expect(await pid()).toBe(0);
     await server.run(`session-mesh init; ${REDIS} set user ada`);
     const first = await pid();

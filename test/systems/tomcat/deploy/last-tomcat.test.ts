@@ -10,7 +10,7 @@ import { answersDuring, missing, RELEASES, shareSite, WHOLE } from "./site.js";
 import { classesWith } from "./wars.js";
 
 const [BACKEND = ""] = blocksOf(
-  sectionOf("docs/guides/TOMCAT.md", "6. Configure Apache and the load balancer"),
+  sectionOf("docs/guides/TOMCAT-BY-HAND.md", "6. Configure Apache and the load balancer"),
   "haproxy",
 );
 

@@ -14,7 +14,7 @@ const noJava = existsSync(JAVA_21.command) ? undefined : "set JAVA21 to a `java`
 const missing = missingProxy ?? noJava ?? missingFor("10") ?? missingFor("11");
 if (missing) process.stderr.write(`The hand-over on a busy site is not tested: ${missing}\n`);
 
-const GUIDE = readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8");
+const GUIDE = readFileSync(join(ROOT, "docs/guides/TOMCAT-BY-HAND.md"), "utf8");
 const [BACKEND = ""] = blocksOf(GUIDE, "haproxy").filter((block) => block.includes("backend shop"));
 const [PROXY_PASS = ""] = blocksOf(GUIDE, "apache").filter((block) => block.includes(READY));
 

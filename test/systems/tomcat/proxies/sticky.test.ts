@@ -15,7 +15,7 @@ const missing = missingProxy ?? missingFor("9") ?? missingFor("11");
 if (missing) process.stderr.write(`Stickiness is not tested: ${missing}\n`);
 
 const [BACKEND = ""] = blocksOf(
-  sectionOf("docs/guides/TOMCAT.md", "6. Configure Apache and the load balancer"),
+  sectionOf("docs/guides/TOMCAT-BY-HAND.md", "6. Configure Apache and the load balancer"),
   "haproxy",
 );
 

@@ -19,7 +19,7 @@ const missing = missingProxy ?? missingFor("10");
 if (missing) process.stderr.write(`Three Tomcats behind HAProxy are not tested: ${missing}\n`);
 
 const [BACKEND = ""] = blocksOf(
-  readFileSync(join(ROOT, "docs/guides/TOMCAT.md"), "utf8"),
+  readFileSync(join(ROOT, "docs/guides/TOMCAT-BY-HAND.md"), "utf8"),
   "haproxy",
 ).filter((block) => block.includes("backend shop"));
 const [TWO_LINES = "", FOR_2_4 = ""] = blocksOf(

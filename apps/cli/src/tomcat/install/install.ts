@@ -87,11 +87,11 @@ const ADVICE: Readonly<Record<Override["kind"], string>> = {
 };
 
 const LOGOUT_WARNING =
-  "Warning: with --discard-sessions, this restart usually logs out all users of this Tomcat. To keep them logged in, see docs/guides/TOMCAT-LIVE-SITE.md";
+  "Warning: with --discard-sessions, this restart usually logs out all users of this Tomcat. To keep them logged in, see docs/guides/TOMCAT-BY-HAND.md#keep-users-who-click";
 
 const FAREWELL = [
   "Without the Manager, /META-INF/session-mesh/ready answers 404. A load balancer that checks this route needs its old health check back, or it drops this Tomcat. The configuration of `session-mesh apache` accepts the 404.",
-  "Users will log in again, and the balancer must keep each on one Tomcat. See docs/guides/TOMCAT-MAINTENANCE.md#remove-session-mesh",
+  "Users will log in again, and the balancer must keep each on one Tomcat. See docs/guides/TOMCAT-BY-HAND.md#remove-session-mesh",
 ];
 
 /** Throws if a link that does not belong to root leads to any of them. */
@@ -185,6 +185,18 @@ export async function installTomcat(
   reviewManagers(base, before, files.context, wanted);
   for (const line of [...key.warnings(), ...remainingAdvice(base, unit)]) say(line);
   return base;
+}
+
+/** Throws if the first `install` would refuse this Tomcat's files. It needs no sidecar. */
+export function refuseFirstInstall(base: string): void {
+  const files = filesOf(base);
+  const { obstacle } = localSignOns(base, readServer(files.server), files.server);
+  if (obstacle) throw setupError("SM_SETUP_SIGN_ON", obstacle);
+}
+
+export function hasLocalSignOn(base: string): boolean {
+  const { server } = filesOf(base);
+  return localSignOns(base, readServer(server), server).replaceable.length > 0;
 }
 
 function remainingAdvice(base: string, unit: string | undefined): string[] {

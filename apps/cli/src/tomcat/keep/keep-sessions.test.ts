@@ -67,7 +67,7 @@ async function install(flags = {}, beforeStop = async () => {}): Promise<string>
 
 test("install warns of the load balancer while Ctrl-C still prevents the stop", async () => {
   expect(await install()).toMatch(
-    /Warning: .*another Tomcat.*logged out.*TOMCAT-LIVE-SITE\.md.*\n.*17 sessions\.\nStopped\n$/,
+    /Warning: .*another Tomcat.*logged out.*TOMCAT-BY-HAND\.md.*\n.*17 sessions\.\nStopped\n$/,
   );
 });
 

@@ -23,7 +23,8 @@ export function releaseNameOf({ bytes }: Pick<War, "bytes">): string {
   return version.endsWith("SNAPSHOT") ? `${version}+${checksumOf(zip)}` : version;
 }
 
-function checksumOf(zip: Buffer): string {
+/** It depends only on the names and the contents of the entries. */
+export function checksumOf(zip: Buffer): string {
   const sum = Object.entries(unzipSync(zip))
     .map(([name, content]) => ({ name: asJavaReads(name), crc: crc32(content) }))
     .sort((a, b) => (a.name < b.name ? -1 : 1))

@@ -1,0 +1,157 @@
+/** The errors of `setup`, `upgrade` and `remove`. */
+export const SITE_ERRORS = {
+  SM_SITE_NOT_PACKAGED: {
+    problem: "`{verb}` works only from the installed .deb.",
+    remedy: "Install that package on this machine, or follow docs/guides/TOMCAT-BY-HAND.md.",
+  },
+  SM_SITE_TWO_HOSTS: {
+    problem: "A site needs at least two hosts.",
+    remedy: "Name them as ssh does, as in `session-mesh setup web1 web2`.",
+  },
+  SM_SITE_HOLD_FLAGS: {
+    problem: "`--held` and `--no-hold` contradict each other.",
+    remedy: "Pass one of them.",
+  },
+  SM_SITE_LOGIN: {
+    problem: "Cannot run a command as root there ({reason}).",
+    remedy:
+      "Use an account that ssh logs in to without a prompt, and that is root or may run `sudo sh` without a password.",
+  },
+  SM_SITE_SYSTEM: {
+    problem: "It is not Debian or Ubuntu with a running systemd and D-Bus.",
+    remedy: "Install dbus if only that is missing, or follow docs/guides/TOMCAT-BY-HAND.md.",
+  },
+  SM_SITE_PROCESSOR: {
+    problem: "The package is for {architecture}, and this host has another processor.",
+    remedy: "Build the package on a machine like the hosts, and run this command on a host.",
+  },
+  SM_SITE_STEP: {
+    problem: "The step `{step}` has ended without a result ({reason}).",
+    remedy: "Correct that, and run the same command again.",
+  },
+  SM_SITE_SAME_MACHINE: {
+    problem: "It is the same machine as {other}, or a clone with the same sidecar.",
+    remedy:
+      "Name each machine once, and for a clone see docs/guides/RECOVERY.md#join-a-machine-anew.",
+  },
+  SM_SITE_CLUSTERS: {
+    problem: "Its sidecar belongs to another cluster than that of {other}.",
+    remedy: "Check which is in the wrong one, and see docs/guides/RECOVERY.md#join-a-machine-anew.",
+  },
+  SM_SITE_OTHER_VERSION: {
+    problem: "It has session-mesh {installed}, and this machine has {version}.",
+    remedy: "Install the hosts' package on this machine, or run `session-mesh upgrade` first.",
+  },
+  SM_SITE_PORT_TAKEN: {
+    problem: "Another program has TCP port {port}.",
+    remedy: "Stop it, or choose another port as in docs/guides/TOMCAT-BY-HAND.md.",
+  },
+  SM_SITE_FIREWALL: {
+    problem: "{other} cannot reach {address} on TCP port {port} ({reason}).",
+    remedy: "Allow that port from {source} in this host's firewall, and in the network's.",
+  },
+  SM_SITE_CLOCK: {
+    problem: "Its clock is {seconds} s ahead of that of {other}.",
+    remedy: "Run `timedatectl set-ntp true` on both.",
+  },
+  SM_SITE_TOMCAT_UNIT: {
+    problem: "No systemd unit runs the Tomcat in {base}.",
+    remedy: "Follow docs/guides/TOMCAT-BY-HAND.md.",
+  },
+  SM_SITE_CLUSTER_ELEMENT: {
+    problem: "{file} has a <Cluster>.",
+    remedy: "See docs/guides/TOMCAT-APPLICATION.md#coming-from-deltamanager.",
+  },
+  SM_SITE_WHICH_APP: {
+    problem: "Cannot choose the main application among: {names}.",
+    remedy: "Name it with `--app`.",
+  },
+  SM_SITE_NO_APP: {
+    problem: "Its Tomcat has no application {app} whose sessions would be shared.",
+    remedy:
+      "Deploy it there, remove its own <Manager> if it has one, or name another with `--app`.",
+  },
+  SM_SITE_OTHER_WAR: {
+    problem: "{app} differs from that on {other}, and both would share their logins.",
+    remedy:
+      "Deploy the same WAR on both, or if they are different applications, see docs/guides/TOMCAT-MAINTENANCE.md#several-instances-on-a-machine.",
+  },
+  SM_SITE_OTHER_INSTANCE: {
+    problem: "{app} has another `sessionMeshInstance` than on {other}, so it would share nothing.",
+    remedy: "Give both the same line in conf/catalina.properties.",
+  },
+  SM_SITE_NO_APACHE: {
+    problem: "apache2.service does not run.",
+    remedy: "Start it, or for another proxy follow docs/guides/TOMCAT-BY-HAND.md.",
+  },
+  SM_SITE_APACHE_FILE: {
+    problem: "Apache does not take {file} ({reason}).",
+    remedy: "Correct its configuration, or follow docs/guides/TOMCAT-BY-HAND.md.",
+  },
+  SM_SITE_APACHE_BALANCES: {
+    problem: "Its Apache passes the application to a balancer, or to another Tomcat.",
+    remedy: "Follow docs/guides/TOMCAT-BY-HAND.md.",
+  },
+  SM_SITE_APACHE_NO_SITE: {
+    problem: "Its Apache has passed no front page on to its Tomcat.",
+    remedy:
+      "Name the virtual host with `--site` and `--port`, or follow docs/guides/TOMCAT-BY-HAND.md.",
+  },
+  SM_SITE_ROUTE_HIDDEN: {
+    problem: "On port {port}, {obstacle} hides the readiness route.",
+    remedy: "Put the lines below into {place}, and run this command again.",
+  },
+  SM_SITE_CANNOT_ASK: {
+    problem: "This machine cannot ask the host whether it serves: {seen}.",
+    remedy:
+      "Let this machine reach the host's Apache, name the way with `--site` and `--port`, or set CURL_CA_BUNDLE for a private certificate.",
+  },
+  SM_SITE_HOLD: {
+    problem: "The site has sessions, and it is not confirmed that HAProxy holds their requests.",
+    remedy:
+      "Reload HAProxy with the lines above and add `--held`, or add `--no-hold` and let users who click during a restart log in again.",
+  },
+  SM_SITE_NEW_SESSIONS: {
+    problem: "Users have logged in since the check, so Tomcat was not stopped.",
+    remedy: "Run the same command again, which then prints the lines that hold their requests.",
+  },
+  SM_SITE_SIDECARS: {
+    problem: "After {seconds} s, these sidecars are not ready: {nodes}.",
+    remedy: "Run `session-mesh doctor` there, and then the same command again.",
+  },
+  SM_SITE_NO_CHECKS: {
+    problem: "After {minutes} minutes, the load balancer does not check {hosts} regularly.",
+    remedy: "Reload it with the lines above, and run the same command again.",
+  },
+  SM_SITE_STILL_CHECKED: {
+    problem: "After {minutes} minutes, the readiness route of {hosts} is still being checked.",
+    remedy:
+      "Reload HAProxy with the lines above, stop any monitor of that route, and run the same command again.",
+  },
+  SM_SITE_PACKAGE_FILE: {
+    problem: "{file} is not a .deb of session-mesh ({reason}).",
+    remedy: "Pass a file that `npm run pack -- --only deb` has written.",
+  },
+  SM_SITE_PACKAGE_UNFIT: {
+    problem: "The package cannot be installed there ({reason}).",
+    remedy: "Correct that, and run the same command again.",
+  },
+  SM_SITE_VERSION_GAP: {
+    problem: "It runs session-mesh {installed}, which cannot share a cluster with {version}.",
+    remedy:
+      "Go one version at a time, with the package of {next} first, or see docs/guides/UPGRADING.md#skip-versions.",
+  },
+  SM_SITE_NOT_CONNECTED: {
+    problem: "It has no Tomcat that is connected with the installed .deb.",
+    remedy: "Run `session-mesh setup`, or for other servers follow docs/guides/UPGRADING.md.",
+  },
+  SM_SITE_STILL_USED: {
+    problem: "Its sidecar is also needed by {user}.",
+    remedy: "Disconnect that first, or follow docs/guides/TOMCAT-BY-HAND.md#remove-session-mesh.",
+  },
+  SM_SITE_UNLISTED: {
+    problem: "The cluster also has {nodes}, which the hosts do not include.",
+    remedy:
+      "Add every machine to `hosts`, or to retire only some, see docs/guides/TOMCAT-MAINTENANCE.md#remove-a-machine-or-an-instance.",
+  },
+} as const;

@@ -1,0 +1,108 @@
+/** The lines for HAProxy, and the waits until it acts on them. No command changes the balancer. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { errorMessage } from "../errors.js";
+import { say } from "../host/changes.js";
+import { Stop, warn } from "../rollout/progress.js";
+import type { Site } from "../rollout/site-file.js";
+import { questionOf } from "../rollout/survey.js";
+import { survey } from "./turns.js";
+
+const POLL_MS = 1_000;
+const WAIT_MINUTES = 10;
+
+/** A Tomcat that has just started needs five health checks to call them regular. */
+const FIRST_CHECKS_MS = 15_000;
+
+/** Apache decodes and shortens a path before it matches the route, so this covers each spelling. */
+const NO_VISITORS =
+  "http-request deny deny_status 404 if { path,url_dec -m reg /META-INF/.*session-mesh/.*ready }";
+
+/** How HAProxy must ask the hosts' Apaches. */
+export interface Check {
+  /** The `Host` header, if one is needed. */
+  readonly name: string | undefined;
+  readonly hasTls: boolean;
+  /** Apache has further ports, which other backends may use. */
+  readonly hasOtherPorts: boolean;
+}
+
+const block = (lines: readonly string[]): string =>
+  `\n${lines.map((line) => `  ${line}\n`).join("")}`;
+
+/** While a server's port is closed, HAProxy then tries it again each second, for five minutes. */
+export function holdText(): string {
+  const lines = [
+    "retries 300",
+    "timeout queue 300s",
+    "no option redispatch",
+    "option http-server-close",
+    NO_VISITORS,
+    "default-server no-check",
+  ];
+  return `In HAProxy's backend, put these lines in place of the health check and the retries, above
+the server lines. Delete the word check from each server line, and keep all cookie settings.
+${block(lines)}`;
+}
+
+export function checkText({ app }: Site, { name, hasTls, hasOtherPorts }: Check): string {
+  const { page } = questionOf(app ? { app } : {});
+  const lines = [
+    `option httpchk GET ${page}`,
+    ...(name ? [`http-check send hdr Host ${name}`] : []),
+    "http-check send-state",
+    "http-check expect status 200",
+    "option redispatch 1",
+    NO_VISITORS,
+    `default-server check inter 2s fall 2 rise 2${name && hasTls ? ` check-sni ${name}` : ""}`,
+  ];
+  const notes = [
+    hasTls &&
+      "If the backend passes TLS through (mode tcp), add check-ssl verify none to default-server. HAProxy then cannot keep visitors from the route.",
+    hasOtherPorts &&
+      "Another backend that leads to these hosts keeps its own check, and needs the http-request line too.",
+  ].filter(Boolean);
+  return `In HAProxy's backend, put these lines in place of the old health check or the lines that held
+the requests, above the server lines. Keep all cookie settings, and a server line for each host.
+${block(lines)}${notes.map((note) => `\n${note}\n`).join("")}`;
+}
+
+export async function uncheckedHosts(site: Site): Promise<string[]> {
+  const states = await survey(site);
+  return states.filter(({ main }) => main.checks !== "regular").map(({ host }) => host);
+}
+
+export async function awaitChecks(site: Site): Promise<void> {
+  const hosts = await awaitNone("Waiting for the health checks of", () => uncheckedHosts(site));
+  if (hosts) fail(errorMessage("SM_SITE_NO_CHECKS", { hosts, minutes: WAIT_MINUTES }));
+}
+
+/** A balancer that still checks the route would drop each Tomcat that has lost it. */
+export async function awaitNoChecks(site: Site): Promise<void> {
+  const beganAtMs = performance.now();
+  const checked = async (): Promise<string[]> => {
+    const isEarly = performance.now() - beganAtMs < FIRST_CHECKS_MS;
+    return (await survey(site))
+      .filter(
+        ({ hasFacts, main }) => hasFacts && (main.checks ?? (isEarly && "regular")) === "regular",
+      )
+      .map(({ host }) => host);
+  };
+  const hosts = await awaitNone("Waiting for the end of the health checks of", checked);
+  if (hosts) fail(errorMessage("SM_SITE_STILL_CHECKED", { hosts, minutes: WAIT_MINUTES }));
+}
+
+/** Returns the hosts that are left when the time is over. */
+async function awaitNone(line: string, look: () => Promise<string[]>): Promise<string> {
+  const untilMs = performance.now() + WAIT_MINUTES * 60_000;
+  for (let shown = ""; ; await sleep(POLL_MS)) {
+    const hosts = (await look()).join(" ");
+    if (hosts === "" || performance.now() > untilMs) return hosts;
+    if (hosts !== shown) say(`${line} ${hosts}`);
+    shown = hosts;
+  }
+}
+
+function fail(message: string): never {
+  warn(message);
+  throw new Stop("of that problem.");
+}

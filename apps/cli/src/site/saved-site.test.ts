@@ -1,0 +1,9 @@
+import { expect, test } from "vitest";
+import { withSite } from "./saved-site.js";
+
+test("changes only the lines of its own values, and keeps their comments", () => {
+  const text = "# Ours\r\nexport hosts = 'a b' # both\r\npause=12\r\napp=/shop";
+  expect(withSite(text, { hosts: ["a", "b", "$&"], app: "/shop", pause: 12, sudo: true })).toBe(
+    '# Ours\r\nhosts="a b $&" # both\r\npause=12\r\napp=/shop\nsudo=yes\n',
+  );
+});

@@ -1,0 +1,99 @@
+/** The one file that gives Apache the readiness route. The administrator's files stay as they are. */
+import { existsSync, rmSync } from "node:fs";
+import { isIPv6 } from "node:net";
+import { join } from "node:path";
+import { hasContent, say, writeWhole } from "../../host/changes.js";
+import { setupError } from "../../host/setup-error.js";
+import { query, run } from "../../host/system.js";
+import { currentTomcat, readXml, type RunningTomcat } from "../../tomcat/local/running-tomcat.js";
+import { descendants } from "../../tomcat/local/xml.js";
+import { ROUTE } from "../stage.js";
+
+export const APACHE = "apache2.service";
+export const ROUTE_FILE = "/etc/apache2/conf-enabled/session-mesh-ready.conf";
+export const TRIAL_FILE = "/etc/apache2/conf-enabled/session-mesh-trial.conf";
+
+/** The best first, because HTTP needs neither a secret nor a certificate. */
+const SCHEMES = ["http", "ajp", "https"] as const;
+
+export interface Connector {
+  readonly scheme: (typeof SCHEMES)[number];
+  readonly host: string;
+  readonly port: number;
+  readonly secret: string | undefined;
+}
+
+export const isActive = (unit: string): boolean =>
+  query("systemctl", "is-active", "--", unit) !== undefined;
+
+/** The first is the one for the route. */
+export function connectorsOf(tomcat: RunningTomcat): Connector[] {
+  const server = readXml(tomcat, join(tomcat.base, "conf/server.xml"));
+  const offset = Number(server?.attributes["portOffset"]) || 0;
+  return (server ? descendants(server, "Service") : []).flatMap((service) =>
+    descendants(service, "Connector")
+      .filter(({ attributes }) => Number(attributes["port"]) > 0)
+      .map(({ attributes }): Connector => {
+        const { protocol = "", address = "", port, SSLEnabled } = attributes;
+        const host = ["", "0.0.0.0", "::"].includes(address) ? "127.0.0.1" : address;
+        const web = SSLEnabled === "true" ? "https" : "http";
+        const secret = attributes["secret"] ?? attributes["requiredSecret"];
+        return {
+          scheme: /ajp/i.test(protocol) ? "ajp" : web,
+          host,
+          port: Number(port) + offset,
+          secret,
+        };
+      })
+      .sort((a, b) => SCHEMES.indexOf(a.scheme) - SCHEMES.indexOf(b.scheme)),
+  );
+}
+
+/** The directive, for use inside a `<Location>`. */
+export function proxyLine({ scheme, host, port, secret }: Connector): string {
+  const url = `${scheme}://${isIPv6(host) ? `[${host}]` : host}:${port}${ROUTE}`;
+  const quotedSecret = secret?.replace(/["\\]/g, "\\$&").replace(/\p{Cc}/gu, "");
+  return `ProxyPass ${url} retry=0${scheme === "ajp" && secret ? ` "secret=${quotedSecret}"` : ""}`;
+}
+
+/** A `<Location>` at this level applies to every virtual host, also with ProxyPassInherit Off. */
+export function routeText(connector: Connector): string {
+  const modules = ["proxy", connector.scheme === "ajp" ? "proxy_ajp" : "proxy_http"].map(
+    (name) => `<IfModule !${name}_module>
+  LoadModule ${name}_module /usr/lib/apache2/modules/mod_${name}.so
+</IfModule>
+`,
+  );
+  return `# From "session-mesh setup": the load balancer's health check of Tomcat.
+${modules.join("")}<Location ${ROUTE}>
+  ${proxyLine(connector)}
+</Location>
+`;
+}
+
+/** Leaves Apache and its files as they were if it refuses the text. */
+export function addFile(file: string, text: string): void {
+  // The text can have the secret of an AJP Connector.
+  writeWhole(file, text, { uid: 0, gid: 0, mode: text.includes("secret=") ? 0o600 : 0o644 });
+  try {
+    run("apache2ctl", "configtest");
+    run("systemctl", "reload", APACHE);
+  } catch (error) {
+    rmSync(file);
+    const reason = (error as Error).message.replace(/\s+/g, " ");
+    throw setupError("SM_SITE_APACHE_FILE", { file, reason });
+  }
+}
+
+export function removeFile(file: string): void {
+  if (!existsSync(file)) return;
+  rmSync(file);
+  if (isActive(APACHE)) run("systemctl", "reload", APACHE);
+}
+
+export async function writeRoute(base: string): Promise<void> {
+  const text = routeText(connectorsOf(await currentTomcat(base, "setup"))[0]!);
+  if (hasContent(ROUTE_FILE, text)) return;
+  say(`Writing ${ROUTE_FILE}`);
+  addFile(ROUTE_FILE, text);
+}

@@ -1,0 +1,163 @@
+/** The checks of `setup` on one host. It finds as many problems as it can, and changes nothing. */
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { errorMessage } from "../../errors.js";
+import { CONFIG_FILE } from "../../host/layout.js";
+import { setupError } from "../../host/setup-error.js";
+import { query } from "../../host/system.js";
+import { readMachineConfig } from "../../machine/machine.js";
+import type { Site } from "../../rollout/site-file.js";
+import { placeOf, refuseFirstInstall } from "../../tomcat/install/install.js";
+import { previewKeeping } from "../../tomcat/keep/keep-sessions.js";
+import { type Application, applicationsOf, isAdminPath } from "../../tomcat/local/application.js";
+import { nameInMesh, takesGlobalManager } from "../../tomcat/local/application.js";
+import { zipIn } from "../../tomcat/local/archive.js";
+import { findVersion } from "../../tomcat/local/find.js";
+import { findOverrides } from "../../tomcat/local/overrides.js";
+import { findRunningTomcat, type RunningTomcat } from "../../tomcat/local/running-tomcat.js";
+import { checksumOf } from "../../tomcat/release/release-name.js";
+import { refuseSharedLogins } from "../../tomcat/shared-logins.js";
+import { connectorsOf } from "./apache-route.js";
+import { type Port, tryApache } from "./apache-trial.js";
+import { isConnected, ownAddresses, requireUnit } from "./machine-facts.js";
+import { installedVersion, isInstalled, requireInstallable } from "./package.js";
+
+/** What Tomcat's archive has in `webapps`, besides its two admin applications. */
+const STOCK_PATHS = ["/docs", "/examples"];
+
+const NO_HTTP =
+  "`session-mesh deploy` needs an HTTP Connector, which may listen on 127.0.0.1. Add one after the setup, and restart with `session-mesh roll`.";
+const CACHE =
+  "Apache has mod_cache. Unless it ignores Set-Cookie, it can log a visitor in as another user. See docs/guides/PROXIES.md#caches";
+
+export interface Question {
+  readonly site: Site;
+  readonly acceptsLosses: boolean;
+  readonly discardsSessions: boolean;
+}
+
+/** An application whose sessions will be shared. */
+export interface SharedApp {
+  /** As `--app` names it. */
+  readonly name: string;
+  readonly path: string;
+  readonly sharedName: string;
+  /** It came with Tomcat, or has no code. */
+  readonly isStock: boolean;
+  /** A checksum of its WAR's entries, if it has one, and a digest of its unpacked code. */
+  readonly war: string | undefined;
+  readonly code: string | undefined;
+}
+
+export interface TomcatToConnect {
+  readonly base: string;
+  readonly version: string;
+  readonly apps: readonly SharedApp[];
+  readonly isConnected: boolean;
+  /** The load balancer's health checks reach it already. */
+  readonly isChecked: boolean;
+  /** The sessions that its restart must keep, and whether one of them holds anything. */
+  readonly sessions: number;
+  readonly hasUsers: boolean;
+}
+
+export interface HostFacts {
+  readonly problems: readonly string[];
+  readonly warnings: readonly string[];
+  readonly lacksPackage: boolean;
+  readonly isInCluster: boolean;
+  /** Undefined only with a problem. */
+  readonly tomcat: TomcatToConnect | undefined;
+  /** Undefined if Apache needs no change, or with a problem. */
+  readonly ports: readonly Port[] | undefined;
+}
+
+export async function inspect(question: Question): Promise<HostFacts> {
+  const problems: string[] = [];
+  const attempt = async <Value>(check: () => Value | Promise<Value>) => {
+    try {
+      return await check();
+    } catch (error) {
+      return void problems.push((error as Error).message);
+    }
+  };
+  const isInCluster = existsSync(CONFIG_FILE);
+  const running = await attempt(() => findRunningTomcat(question.site.tomcat, "setup"));
+  const tomcat = running && (await attempt(() => inspectTomcat(running, question, attempt)));
+  // The package of a sidecar that has users is replaced only by `upgrade`.
+  const lacksPackage = isInCluster ? installedVersion() === undefined : !isInstalled("own");
+  if (lacksPackage) await attempt(() => requireInstallable("own"));
+  if (isInCluster) await attempt(() => placeOf(readMachineConfig().redis));
+  if (ownAddresses().length === 0)
+    problems.push(errorMessage("SM_SETUP_WHICH_ADDRESS", { addresses: "none" }));
+
+  const connectors = running && tomcat ? connectorsOf(running) : [];
+  const paths = tomcat?.apps.map(({ path }) => path) ?? [];
+  const ports =
+    tomcat && !tomcat.isChecked
+      ? await attempt(() => tryApache(connectors, paths, question.site))
+      : undefined;
+  const warnings = [
+    ...(connectors.every(({ scheme }) => scheme === "ajp") ? [NO_HTTP] : []),
+    ...(ports && / cache_module /.test(query("apache2ctl", "-M") ?? "") ? [CACHE] : []),
+  ];
+  return { problems, warnings, lacksPackage, isInCluster, tomcat, ports };
+}
+
+async function inspectTomcat(
+  tomcat: RunningTomcat,
+  { acceptsLosses, discardsSessions }: Question,
+  attempt: <Value>(check: () => Value | Promise<Value>) => Promise<Value | undefined>,
+): Promise<TomcatToConnect> {
+  const { base } = tomcat;
+  const { version } = findVersion(base);
+  const shared = applicationsOf(tomcat).filter(
+    (app) => takesGlobalManager(app) && !isAdminPath(app.path) && !app.hasLaterVersion,
+  );
+  const facts = { base, version, apps: shared.map(describeApp), sessions: 0, hasUsers: false };
+  if (isConnected(base)) {
+    const isChecked = tomcat.facts.some(({ uncheckedMs }) => uncheckedMs === 0);
+    return { ...facts, isConnected: true, isChecked };
+  }
+  await attempt(() => requireUnit(base));
+  await attempt(() => refuseSharedLogins(base));
+  await attempt(() => refuseFirstInstall(base));
+  const live = await attempt(() => {
+    const cluster = findOverrides(base).find(({ kind }) => kind === "cluster");
+    if (cluster) throw setupError("SM_SITE_CLUSTER_ELEMENT", cluster);
+    return discardsSessions ? undefined : previewKeeping(tomcat, acceptsLosses);
+  });
+  return { ...facts, ...live, isConnected: false, isChecked: false };
+}
+
+function describeApp(app: Application): SharedApp {
+  const code = codeDigestOf(app.folder);
+  const war = existsSync(app.war) ? checksumOf(zipIn(readFileSync(app.war))) : undefined;
+  return {
+    name: app.name.replace(/^.*@/, ""),
+    path: app.path,
+    sharedName: nameInMesh(app),
+    isStock: !war && (!code || STOCK_PATHS.includes(app.path)),
+    war,
+    code,
+  };
+}
+
+/** Leaves out settings and uploads, which may differ between the machines. */
+function codeDigestOf(folder: string | undefined): string | undefined {
+  if (folder === undefined) return undefined;
+  const pages = existsSync(folder) ? readdirSync(folder).filter((it) => it.endsWith(".jsp")) : [];
+  const inside = join(folder, "WEB-INF");
+  const code = (
+    existsSync(inside) ? readdirSync(inside, { recursive: true, encoding: "utf8" }) : []
+  )
+    .filter((name) => /\.(class|jar|jsp)$/.test(name))
+    .map((name) => join("WEB-INF", name));
+  // The welcome page of Tomcat's archive changes with Tomcat's version.
+  if (code.length === 0 && existsSync(join(folder, "tomcat.css"))) return undefined;
+  const hash = createHash("sha256");
+  for (const name of [...pages, ...code].sort())
+    hash.update(name).update(readFileSync(join(folder, name)));
+  return pages.length + code.length > 0 ? hash.digest("hex") : undefined;
+}

@@ -1,0 +1,118 @@
+/**
+ * Leaves Tomcat and Apache running, however a step ends. Before it stops anything, a step notes what
+ * must follow. The step does that itself, and if it is killed, its unit's ExecStopPost does.
+ */
+import { once } from "node:events";
+import { existsSync, readFileSync, rmSync } from "node:fs";
+import { connect } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import { say, writeWhole } from "../../host/changes.js";
+import { query, run } from "../../host/system.js";
+import { UNIT } from "../../host/unit.js";
+import { currentTomcat } from "../../tomcat/local/running-tomcat.js";
+import { programOf } from "../stage.js";
+import { endTrial } from "./apache-probe.js";
+import { APACHE, connectorsOf, isActive } from "./apache-route.js";
+import { INSTALLED, installPackage, runCommand } from "./package.js";
+
+/** After a boot, systemd has started everything, and the note is gone. */
+const NOTE = "/run/session-mesh-step.json";
+
+const POLL_MS = 250;
+
+/** How long Apache's running requests may take. A WebSocket never ends by itself. */
+const REQUESTS_SECONDS = 30;
+
+/** HAProxy holds requests for five minutes. */
+const START_MS = 240_000;
+
+/** What a step has begun. */
+export interface Change {
+  /** What to complete for the Tomcats that are stopped. */
+  readonly kind: "connect" | "upgrade" | "disconnect";
+  readonly tomcats: readonly { base: string; unit: string; wasRunning: boolean }[];
+  readonly startsApache: boolean;
+}
+
+export async function guarded(change: Change, work: () => Promise<void>): Promise<void> {
+  writeWhole(NOTE, JSON.stringify(change), { uid: 0, gid: 0, mode: 0o600 });
+  try {
+    await work();
+  } finally {
+    await recover();
+  }
+}
+
+/** Closes Apache's ports at once, which makes HAProxy hold, and lets running requests finish. */
+export async function stopApache(): Promise<void> {
+  say("Stopping Apache");
+  // The unit's own stop would cut those requests off.
+  run("apache2ctl", "graceful-stop");
+  const untilMs = performance.now() + REQUESTS_SECONDS * 1_000;
+  while (isActive(APACHE) && performance.now() < untilMs) await sleep(POLL_MS);
+  if (isActive(APACHE))
+    say(`Ending the connections that are still open after ${REQUESTS_SECONDS} s`);
+  run("systemctl", "stop", APACHE);
+}
+
+export async function recover(): Promise<void> {
+  if (!existsSync(NOTE)) return endTrial();
+  const change = JSON.parse(readFileSync(NOTE, "utf8")) as Change;
+  try {
+    await complete(change);
+  } finally {
+    const started = change.tomcats.filter(({ wasRunning }) => wasRunning);
+    // A Tomcat that fails to start is reported by the command, which waits for it.
+    for (const { unit } of started) query("systemctl", "start", "--", unit);
+    if (change.startsApache) await startApache(started);
+    rmSync(NOTE);
+  }
+}
+
+/** A Tomcat that has saved its sessions would lose them if it started without the Manager. */
+async function complete({ kind, tomcats }: Change): Promise<void> {
+  for (const { unit } of tomcats) {
+    const state = () => query("systemctl", "show", "--property=ActiveState", "--value", "--", unit);
+    while (state() === "deactivating") await sleep(POLL_MS);
+  }
+  const stopped = tomcats.filter(({ unit }) => !isActive(unit));
+  if (kind === "upgrade") {
+    if (stopped.length < tomcats.length) return;
+    installPackage("next");
+    // policy-rc.d can keep the package from restarting its service.
+    if (runsOldProgram()) run("systemctl", "restart", UNIT);
+  }
+  const program = kind === "upgrade" ? INSTALLED : programOf("own");
+  const words = kind === "disconnect" ? ["uninstall", "--discard-sessions"] : ["install"];
+  for (const { base } of stopped) runCommand(program, ["tomcat", ...words, base]);
+}
+
+/** Also true if the sidecar does not run at all. */
+export function runsOldProgram(): boolean {
+  const pid = query("systemctl", "show", "--property=MainPID", "--value", UNIT);
+  return query("readlink", `/proc/${pid}/exe`)?.endsWith(" (deleted)") ?? true;
+}
+
+/** Apache would answer the held requests with 503 until Tomcat has opened its port. */
+async function startApache(tomcats: Change["tomcats"]): Promise<void> {
+  const untilMs = performance.now() + START_MS;
+  for (const { base, unit } of tomcats) {
+    const ports = await currentTomcat(base, "setup").then(connectorsOf, () => []);
+    const areOpen = async () => (await Promise.all(ports.map(isOpen))).every(Boolean);
+    while (isActive(unit) && !(await areOpen()) && performance.now() < untilMs)
+      await sleep(POLL_MS);
+  }
+  const pid = query("systemctl", "show", "--property=MainPID", "--value", APACHE);
+  const isListening = query("ss", "-Hltnp")?.includes(`pid=${pid},`);
+  if (isListening) return;
+  // Its unit is still active while a graceful stop waits for requests.
+  run("systemctl", "restart", APACHE);
+  say("Started Apache");
+}
+
+async function isOpen(place: { host: string; port: number }): Promise<boolean> {
+  const socket = connect(place);
+  const hasConnected = await once(socket, "connect").then(Boolean, () => false);
+  socket.destroy();
+  return hasConnected;
+}

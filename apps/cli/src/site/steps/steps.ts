@@ -1,0 +1,69 @@
+/** The steps that a site's command runs on a host. Each gets its plan as a line of standard input. */
+import { createInterface } from "node:readline";
+import { say } from "../../host/changes.js";
+import { MARK, type Message } from "../stage.js";
+import { writeRoute } from "./apache-route.js";
+import { connect, startSidecar } from "./connect.js";
+import { disconnect, inspectRemoval, uninstall } from "./disconnect.js";
+import { inspect } from "./inspect.js";
+import { describe } from "./machine-facts.js";
+import { installPackage } from "./package.js";
+import { recover } from "./recovery.js";
+import { standIn } from "./stand-in.js";
+import { inspectUpgrade, upgrade } from "./upgrade-host.js";
+
+/** The steps that answer with one value. */
+export interface Steps {
+  describe(plan: null): ReturnType<typeof describe>;
+  inspect: typeof inspect;
+  install(plan: null): void;
+  route: typeof writeRoute;
+  sidecar: typeof startSidecar;
+  connect: typeof connect;
+  inspectUpgrade(plan: null): ReturnType<typeof inspectUpgrade>;
+  upgrade(plan: null): Promise<void>;
+  inspectRemoval: typeof inspectRemoval;
+  disconnect: typeof disconnect;
+  uninstall: typeof uninstall;
+}
+
+const STEPS: Steps = {
+  describe,
+  inspect,
+  install: () => installPackage("own"),
+  route: writeRoute,
+  sidecar: startSidecar,
+  connect,
+  inspectUpgrade,
+  upgrade,
+  inspectRemoval,
+  disconnect,
+  uninstall,
+};
+
+const tell = (message: Message): void => say(`\n${MARK}${JSON.stringify(message)}`);
+
+export async function runStep(name: string): Promise<void> {
+  if (name === "recover") return recover();
+  const input = createInterface({ input: process.stdin });
+  const lines = input[Symbol.asyncIterator]();
+  /** Returns undefined once the command has gone. */
+  const read = async <Value>(): Promise<Value | undefined> => {
+    const { done, value } = await lines.next();
+    return done ? undefined : (JSON.parse(value) as Value);
+  };
+  const answer = (value: unknown): void => tell({ value: value ?? null });
+  try {
+    const plan = await read<never>();
+    if (plan === undefined) return;
+    tell({ begun: true });
+    if (name === "listen") await standIn(plan, answer, read);
+    else answer(await STEPS[name as keyof Steps](plan));
+  } catch (error) {
+    tell({ error: (error as Error).message });
+    process.exitCode = 1;
+  } finally {
+    input.close();
+    process.stdin.destroy();
+  }
+}

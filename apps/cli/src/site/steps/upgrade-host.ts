@@ -1,0 +1,51 @@
+/** The steps of `upgrade` on one host. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { hasContent, say } from "../../host/changes.js";
+import { setupError } from "../../host/setup-error.js";
+import { query, run } from "../../host/system.js";
+import { findVersion } from "../../tomcat/local/find.js";
+import { programOf, STAGE } from "../stage.js";
+import { isActive } from "./apache-route.js";
+import { connectedBases, requireUnit, sidecarReport } from "./machine-facts.js";
+import { isInstalled, requireInstallable, runCommand } from "./package.js";
+import { guarded, runsOldProgram } from "./recovery.js";
+
+interface UpgradeFacts {
+  /** Those of its package, its running sidecar and its Tomcats' jars. */
+  readonly versions: readonly string[];
+  readonly isCurrent: boolean;
+}
+
+export async function inspectUpgrade(): Promise<UpgradeFacts> {
+  const bases = connectedBases();
+  // After a power failure in dpkg, the package is known but not complete.
+  const known = query("dpkg-query", "-W", "-f", "${Version}", "session-mesh");
+  if (bases.length === 0 || !known) throw setupError("SM_SITE_NOT_CONNECTED", {});
+  for (const base of bases) requireUnit(base);
+  requireInstallable("next");
+  const jars = join(STAGE, "jars");
+  runCommand(programOf("next"), ["tomcat-jar", jars]);
+  const hasJar = (base: string): boolean => {
+    const name = `session-mesh-tomcat${findVersion(base).release}.jar`;
+    const jar = join(jars, name);
+    return existsSync(jar) && hasContent(join(base, "lib", name), readFileSync(jar));
+  };
+  const report = await sidecarReport();
+  const running = [report?.version, ...(report?.applications ?? []).map(({ jar }) => jar)];
+  return {
+    versions: [known, ...running].filter((each): each is string => /^\d+\.\d+/.test(each ?? "")),
+    isCurrent: isInstalled("next") && !runsOldProgram() && bases.every(hasJar),
+  };
+}
+
+/** Tomcat's stop moves its users to the other hosts, before the sidecar restarts. */
+export function upgrade(): Promise<void> {
+  const tomcats = connectedBases()
+    .map((base) => ({ base, unit: requireUnit(base) }))
+    .map((each) => ({ ...each, wasRunning: isActive(each.unit) }));
+  return guarded({ kind: "upgrade", tomcats, startsApache: false }, async () => {
+    say("Stopping Tomcat");
+    run("systemctl", "stop", "--", ...tomcats.map(({ unit }) => unit));
+  });
+}

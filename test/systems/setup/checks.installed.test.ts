@@ -1,0 +1,176 @@
+/**
+ * What `setup` refuses, and which of Apache's configurations it accepts. web2 has a Tomcat from the
+ * archive, and an account with sudo. The last test sets the site up behind HTTPS and AJP.
+ */
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
+import { MINUTES, untilPasses } from "../site/guide-site.js";
+import { Crowd, NO_HARM } from "./crowd.js";
+import { blocksIn, OLD_CHECK, PLAIN_PROXY, PlainSite, USE_ARCHIVE } from "./plain-site.js";
+import { VIRTUAL_HOST, whyNoPlainSite } from "./plain-site.js";
+
+const SETUP = "session-mesh setup web1 admin@web2";
+const TRY = `${SETUP} --dry-run --discard-sessions`;
+const OTHER_SITE = "/etc/apache2/sites-enabled/other.conf";
+
+const AJP = '<Connector protocol="AJP/1.3" address="127.0.0.1" port="8009" secret="s3cret"/>';
+const PREPARE = `
+  sed -i '/<Engine name="Catalina" defaultHost="localhost">/i ${AJP}' /etc/tomcat10/server.xml
+  a2enmod proxy_ajp proxy_balancer lbmethod_byrequests rewrite ssl jk
+  echo worker.ajp13_worker.secret=s3cret >>/etc/libapache2-mod-jk/workers.properties
+  htpasswd -bc /etc/apache2/users ada demo`;
+const ADD_ADMIN = `
+  useradd -m admin; usermod -p '*' admin; cp -r /root/.ssh /home/admin; chown -R admin: /home/admin
+  echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/admin; chsh -s /bin/bash admin
+  echo 'printf Welcome' >/home/admin/.bashrc`;
+
+const PASSWORD = `<Location />
+  AuthType Basic
+  AuthName Staff
+  AuthUserFile /etc/apache2/users
+  Require valid-user
+</Location>\n`;
+const TO_HTTPS = "RewriteRule ^ https://%{SERVER_NAME}%{REQUEST_URI} [END,NE,R=permanent]\n";
+const ROOT_LOCATION = "<Location />\n  ProxyPass http://127.0.0.1:8080/shop/\n</Location>\n";
+
+const whyNot = await whyNoPlainSite();
+if (whyNot) process.stderr.write(`The checks of setup are not tested: ${whyNot}\n`);
+
+const site = new PlainSite();
+let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
+
+/** The lines of each machine's default virtual host, and a further site. */
+async function configure(first: string, second = first, other = ""): Promise<void> {
+  one.write(VIRTUAL_HOST, first);
+  two.write(VIRTUAL_HOST, second);
+  for (const machine of site.machines) machine.write(OTHER_SITE, other);
+  await site.onAll("systemctl reload apache2");
+}
+
+async function expectRefused(command: string, ...problems: RegExp[]): Promise<string> {
+  const before = await site.files();
+  const output = await site.try(command);
+  expect(output).toMatch(/^exit 1.*Nothing was changed/s);
+  for (const problem of problems) expect(output).toMatch(problem);
+  expect(output.match(/\(SM_\w+\)$/gm), output).toHaveLength(problems.length);
+  expect(await site.files()).toEqual(before);
+  await two.run("test ! -e /usr/bin/session-mesh");
+  return output;
+}
+
+describe.skipIf(whyNot)("setup", { timeout: 10 * MINUTES }, () => {
+  beforeAll(async () => {
+    await site.open(2);
+    [one, two] = site.machines as [SystemdServer, SystemdServer];
+    await site.onAll(PREPARE);
+    await two.run(`${ADD_ADMIN}; ${USE_ARCHIVE}; systemctl start tomcat apache2`);
+    await one.run("systemctl start tomcat10 apache2");
+    for (const machine of site.machines) await untilPasses(machine, "curl -fs localhost/shop/");
+  }, 10 * MINUTES);
+
+  afterAll(() => site.close(), MINUTES);
+
+  test("reports every problem in one run", async () => {
+    await two.run(`cp shop-2.war /opt/tomcat/webapps/shop.war; systemctl restart tomcat
+      nft 'add table inet t; add chain inet t in { type filter hook input priority 0; }; add rule inet t in tcp dport 7946 drop'`);
+    await one.run(`echo '<% session.setAttribute("socket", new Object()); %>' >/var/lib/tomcat10/webapps/shop/odd.jsp
+      curl -fs localhost/shop/odd.jsp`);
+    await configure(PLAIN_PROXY, PLAIN_PROXY + PASSWORD);
+    await expectRefused(
+      `${SETUP} web9 10.0.0.1`,
+      /^web9: .*resolve.*SM_SITE_LOGIN/m,
+      /^10.0.0.1: .*web1.*SM_SITE_SAME_MACHINE/m,
+      /^web1: .*socket.*SM_SETUP_KEEP_LOSS/m,
+      /^admin@web2: web1 cannot reach 10.0.0.2 on TCP port 7946.*SM_SITE_FIREWALL/m,
+      /^admin@web2: \/shop differs.*SM_SITE_OTHER_WAR/m,
+      /^admin@web2: .*a password hides.*000-default.conf.*SM_SITE_ROUTE_HIDDEN/m,
+    );
+    await two.run(`nft delete table inet t; cp shop-1.war /opt/tomcat/webapps/shop.war
+      systemctl restart tomcat`);
+    await one.run("rm /var/lib/tomcat10/webapps/shop/odd.jsp; systemctl restart tomcat10");
+    for (const machine of site.machines)
+      await untilPasses(machine, "curl -fs localhost:8080/shop/");
+  });
+
+  test("does not trigger a forced command, and names an account without sudo", async () => {
+    await one.run(
+      `cp .ssh/authorized_keys keys; sed -i 's/^/command="touch ran" /' .ssh/authorized_keys`,
+    );
+    await two.run("mv /etc/sudoers.d/admin .");
+    await expectRefused(TRY, /^web1: .*forced command/m, /^admin@web2: .*sudo has refused/m);
+    await one.run("mv keys .ssh/authorized_keys; test ! -e ran");
+    await two.run("mv admin /etc/sudoers.d");
+  });
+
+  test("prints lines that mend a redirect, a password and a root Location", async () => {
+    const redirect = `RewriteEngine On\nRewriteCond %{HTTP:X-Forwarded-Proto} !https\n${TO_HTTPS}`;
+    const hiding = [redirect + PLAIN_PROXY + PASSWORD, ROOT_LOCATION] as const;
+    await configure(...hiding);
+    const output = await expectRefused(TRY, /^web1: .*a redirect/m, /^admin@web2: .*a Location/m);
+    const lines = output.match(/(?<=^web1: ) .*\n/gm)!.join("");
+    const [above, below] = lines.split(/(?=  # Below)/) as [string, string];
+    await configure(above + hiding[0] + below, above + hiding[1] + below);
+    expect(await site.try(TRY)).toMatch(/^exit 0/);
+  });
+
+  test("refuses an Apache that balances, or passes on to another machine", async () => {
+    await configure(
+      `<Proxy balancer://shop>\nBalancerMember http://127.0.0.1:8080\nBalancerMember http://web2:8080
+      </Proxy>\nProxyPass /shop balancer://shop/shop\n`,
+      "ProxyPass /shop http://web1:8080/shop\n",
+    );
+    await expectRefused(TRY, /^web1: .*SM_SITE_APACHE_BALANCES/m, /^admin@web2: .*_BALANCES/m);
+  });
+
+  test("refuses mod_jk's balancer, and a site that does not lead to Tomcat", async () => {
+    await configure("JkMount /shop|/* loadbalancer\n", "");
+    await expectRefused(TRY, /^web1: .*SM_SITE_APACHE_BALANCES/m, /^admin@web2: .*_NO_SITE/m);
+  });
+
+  test.each([
+    [
+      "mod_jk, and a root mapping",
+      "JkMount /shop|/* ajp13_worker\n",
+      "ProxyPass / http://localhost:8080/shop/\n",
+    ],
+    [
+      "a rewrite, and ProxyPassInherit Off",
+      "RewriteEngine On\nRewriteRule ^/shop/(.*) http://127.0.0.1:8080/shop/$1 [P]\n",
+      `ProxyPassInherit Off\n${PLAIN_PROXY}`,
+    ],
+  ])("accepts %s", async (_, first, second) => {
+    await configure(first, second);
+    expect(await site.try(TRY)).toMatch(/^exit 0.*The main application is \/shop\./s);
+  });
+
+  test("names the virtual host if Apache's first one hides the route", async () => {
+    const shop = `<VirtualHost *:80>\nServerName shop.example.com\n${PLAIN_PROXY}</VirtualHost>\n`;
+    await configure("<Location />\nRequire all denied\n</Location>\n", undefined, shop);
+    expect(blocksIn(await site.try(TRY))[0]).toContain("http-check send hdr Host shop.example.com");
+  });
+
+  test("connects Certbot's usual site by AJP, with one edit while it has no sessions", async () => {
+    const proxy =
+      "ServerName shop.example.com\nProxyPass /shop ajp://127.0.0.1:8009/shop secret=s3cret\n";
+    await site.onAll(`a2dismod -f proxy_http jk; openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=shop.example.com \
+      -keyout /etc/apache2/shop.key -out /etc/apache2/shop.pem`);
+    await configure(
+      `${proxy}RewriteEngine on\nRewriteCond %{SERVER_NAME} =shop.example.com\n${TO_HTTPS}`,
+      undefined,
+      `<VirtualHost *:443>\n${proxy}SSLEngine on\nSSLCertificateFile shop.pem\nSSLCertificateKeyFile shop.key\n</VirtualHost>\n`,
+    );
+    await site.onAll("systemctl restart apache2");
+    site.servers = ["10.0.0.1:443 ssl verify none", "10.0.0.2:443 ssl verify none"];
+    await site.balanceBy(OLD_CHECK);
+    const output = await site.follow(SETUP);
+    expect(output).toMatch(/^exit 0/);
+    expect(blocksIn(output)).toHaveLength(1);
+    expect(one.read("/etc/session-mesh/site.conf")).toContain("sudo=yes");
+    // scp cannot work with a login script that prints.
+    await two.run("rm /home/admin/.bashrc");
+    const crowd = new Crowd(site.url, 20);
+    const deployed = await site.try("session-mesh deploy shop-2.war").finally(() => crowd.leave());
+    expect(deployed).toMatch(/^exit 0/);
+    expect(crowd.takeHarm()).toEqual(NO_HARM);
+  });
+});

@@ -1,0 +1,173 @@
+/**
+ * A site before its setup: machines with a real systemd, sshd, Apache and Tomcat, behind HAProxy. The
+ * administrator works on web1, which has the package.
+ */
+import { execFileSync } from "node:child_process";
+import { readdirSync, writeFileSync } from "node:fs";
+import { get } from "node:http";
+import { connect } from "node:net";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+import { inject } from "vitest";
+import { freePort, Program, scratchDirectory } from "../../kit/index.js";
+import type { Site } from "../../kit/sites/machines.js";
+import { openSystemdSite, type SystemdServer } from "../../kit/sites/machines-systemd.js";
+import { buildWars } from "../site/deploy-shop.js";
+import { whyNoSite } from "../site/guide-site.js";
+
+export const VIRTUAL_HOST = "/etc/apache2/shop.conf";
+export const PLAIN_PROXY = "ProxyPass /shop http://127.0.0.1:8080/shop\n";
+export const OLD_CHECK = "option httpchk GET /shop/\noption redispatch\ndefault-server check";
+
+const PREPARE = `
+  for n in 1 2 3; do echo "10.0.0.$n web$n"; done >>/etc/hosts
+  mkdir -p -m 700 .ssh; mv /tmp/key .ssh/id_ed25519; chmod 600 .ssh/id_ed25519
+  mv /tmp/key.pub .ssh/authorized_keys
+  printf 'StrictHostKeyChecking accept-new\\nLogLevel ERROR\\nKexAlgorithms curve25519-sha256\\n' >.ssh/config
+  mv /tmp/*.war .; cp shop-1.war /var/lib/tomcat10/webapps/shop.war
+  echo 'JAVA_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx192m"' >>/etc/default/tomcat10
+  a2enmod proxy proxy_http
+  sed -i '/<\\/VirtualHost>/i Include shop.conf' /etc/apache2/sites-available/000-default.conf
+  ssh-keygen -A; systemctl start ssh`;
+
+/** Apache's and Tomcat's files, the units, and all that the commands could leave behind. */
+const FILES = `find /etc/apache2 /etc/tomcat10 /var/lib/tomcat10/lib /opt/tomcat/conf /opt/tomcat/lib \
+  /etc/systemd/system /var/cache/session-mesh* /run/session-mesh-* -type f -exec md5sum {} + \
+  -o -type l -print 2>/dev/null | sort`;
+
+/** The blocks of indented lines that a command has printed for HAProxy. */
+export const blocksIn = (output: string): string[] =>
+  output.replaceAll("\r", "").match(/(?<=\n\n)(  \S.*\n)+/g) ?? [];
+
+/** Debian's Tomcat, moved to a folder and a unit like those of Apache's archive. */
+export const USE_ARCHIVE = `
+  mkdir -p /opt/tomcat; cd /opt/tomcat; cp -rL /usr/share/tomcat10/bin /usr/share/tomcat10/lib .
+  cp -rL /etc/tomcat10 conf; mv /var/lib/tomcat10/webapps .; mkdir logs temp work; chown -R tomcat: .
+  rm -r /var/lib/tomcat10 /lib/systemd/system/tomcat10.service
+  printf '%s\\n' [Service] Type=forking User=tomcat Environment=CATALINA_PID=/opt/tomcat/temp/pid \\
+    'Environment="JAVA_OPTS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx192m"' \\
+    ExecStart=/opt/tomcat/bin/startup.sh ExecStop=/opt/tomcat/bin/shutdown.sh \\
+    >/etc/systemd/system/tomcat.service
+  sed -i 's/<Server port="-1"/<Server port="8005"/' conf/server.xml; systemctl daemon-reload`;
+
+export function whyNoPlainSite(): Promise<string | undefined> {
+  return whyNoSite("/usr/sbin/sshd", "/usr/bin/sudo", "/usr/lib/apache2/modules/mod_jk.so");
+}
+
+export class PlainSite {
+  readonly #scratch = scratchDirectory();
+  readonly folder = this.#scratch.path;
+  #site!: Site<SystemdServer>;
+  readonly #balancers: Program[] = [];
+  #port = 0;
+  /** What follows the name of each server in HAProxy's backend. */
+  servers = ["10.0.0.1:80", "10.0.0.2:80"];
+
+  get machines(): readonly SystemdServer[] {
+    return this.#site.servers;
+  }
+
+  get admin(): SystemdServer {
+    return this.machines[0]!;
+  }
+
+  get url(): string {
+    return `http://127.0.0.1:${this.#port}`;
+  }
+
+  /** Nothing serves yet. */
+  async open(count: number): Promise<void> {
+    buildWars(this.folder, 2);
+    execFileSync("ssh-keygen", ["-qt", "ed25519", "-N", "", "-f", join(this.folder, "key")]);
+    [this.#site, this.#port] = [await openSystemdSite(count), await freePort()];
+    const files = readdirSync(this.folder).filter((name) => /\.war$|^key/.test(name));
+    await this.onAll(async (machine) => {
+      for (const name of files) machine.upload(join(this.folder, name));
+      machine.write(VIRTUAL_HOST, PLAIN_PROXY);
+      await machine.run(PREPARE);
+    });
+    const packages = inject("packages");
+    this.admin.upload(
+      join(
+        packages,
+        readdirSync(packages).find((name) => name.endsWith(".deb"))!,
+      ),
+    );
+    await this.admin.run("mv /tmp/*.deb session-mesh.deb; apt-get install -y ./session-mesh.deb");
+  }
+
+  onAll<Value>(work: string | ((machine: SystemdServer) => Promise<Value>)): Promise<Value[]> {
+    const each = (machine: SystemdServer) =>
+      typeof work === "string" ? (machine.run(work) as Promise<Value>) : work(machine);
+    return Promise.all(this.machines.map(each));
+  }
+
+  files(): Promise<string[]> {
+    return this.onAll(`${FILES} || true`);
+  }
+
+  /** Asks HAProxy for the path as it is spelled, which `fetch` would shorten. */
+  statusOf(path: string): Promise<number | undefined> {
+    return new Promise((resolve) =>
+      get({ host: "127.0.0.1", port: this.#port, path }, (it) => resolve(it.resume().statusCode)),
+    );
+  }
+
+  /** The exit code, and then the output. */
+  async try(command: string): Promise<string> {
+    const { code, output } = await this.admin.try(`${command} 2>&1`);
+    return `exit ${code}\n${output}`;
+  }
+
+  /**
+   * Runs a command at a terminal as the guide's reader does, who reloads HAProxy with each block that
+   * it prints. `stopAt` presses Ctrl-C once the output matches. Returns what `try` does.
+   */
+  async follow(command: string, stopAt?: RegExp): Promise<string> {
+    const program = this.admin.start(`script -qefc '${command}' /dev/null`);
+    let [hasEnded, hasAnswered, hasReloaded] = [false, false, false];
+    void program.exited.then(() => (hasEnded = true));
+    for (; !hasEnded && !stopAt?.test(program.stdout); await sleep(100)) {
+      const block = blocksIn(program.stdout).at(-1) ?? "";
+      if (!hasAnswered && (hasAnswered = program.stdout.includes("[yes/no]"))) {
+        await this.balanceBy(block);
+        program.child.stdin!.write("yes\n");
+      }
+      if (!hasReloaded && (hasReloaded = program.stdout.includes("Then reload HAProxy")))
+        await this.balanceBy(block);
+    }
+    if (!hasEnded) program.child.stdin!.write("\x03");
+    return `exit ${await program.exited}\n${program.output.replaceAll("\r", "")}`;
+  }
+
+  /** Reloads HAProxy with these lines in its backend. */
+  async balanceBy(lines: string): Promise<void> {
+    const file = join(this.folder, "haproxy.cfg");
+    const socket = join(this.folder, "haproxy.sock");
+    const { namespace } = this.#site.network.hub;
+    const servers = this.servers.map(
+      (server, at) => `server web${at + 1} ${server} cookie web${at + 1} namespace ${namespace}`,
+    );
+    const head = `global\nstats socket ${socket} expose-fd listeners
+      defaults\nmode http\ntimeout connect 5s\ntimeout client 120s\ntimeout server 120s
+      listen shop\nbind 127.0.0.1:${this.#port}\ncookie route insert indirect nocache`;
+    writeFileSync(file, `${[head, lines, ...servers].join("\n")}\n`);
+    const old = this.#balancers.at(-1)?.child.pid;
+    const reload = old ? ["-x", socket, "-sf", String(old)] : [];
+    const words = ["/usr/sbin/haproxy", "-db", "-f", file, ...reload];
+    const balancer = new Program("setpriv", ["--pdeathsig", "KILL", ...words]);
+    this.#balancers.push(balancer);
+    const ownsSocket = async (): Promise<boolean> => {
+      const info = await text(connect(socket).end("show info\n")).catch(() => "");
+      return info.includes(`Pid: ${balancer.child.pid}\n`);
+    };
+    await balancer.until("HAProxy has reloaded", ownsSocket);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#balancers.map((balancer) => balancer.stop()));
+    await this.#site?.close();
+    this.#scratch.remove();
+  }
+}
