@@ -25,6 +25,7 @@ import { loadRuns, notesOf, saveRun } from "./runs.js";
 import { saveBench } from "./save.bench.js";
 import { DEFAULT_SCALE, type Scale, scaleBench } from "./scale.bench.js";
 import { scrapeBench } from "./scrape.bench.js";
+import { usersBench } from "./users.bench.js";
 import { scrubBench } from "./scrub.bench.js";
 import { captionOf, SECTIONS, withSection } from "./sections.js";
 import { commandsAgainst, commandsBench } from "./sidecar.bench.js";
@@ -65,6 +66,7 @@ const benches: Record<string, Part> = {
   ...published,
   carts: () => cartsBench(sized(40)),
   scrape: () => scrapeBench(scale.sessions, ROOT),
+  users: () => usersBench(scale.sessions, ROOT),
   young: async (redis) => (redis ? youngBench(sized(10_000), redis) : []),
   reads: async (redis) => (redis ? readsBench(scale.sessions, ROOT, redis) : []),
   login: async (redis) => (redis ? loginBench(redis) : []),
@@ -131,8 +133,9 @@ const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visi
   --only NAME    one part, or several; without it those of the manual, which take about three hours;
                  "events" stands for all parts whose names begin so
   --brief        one run of the parts ${BRIEF.join(" and ")}, which takes about 10 minutes
-  --sessions N   the size of reads, commands, expiry, save, scrape and scale (${DEFAULT_SCALE.sessions});
-                 the others, except login, memory, sizes and large-keys, grow and shrink with it
+  --sessions N   the size of reads, commands, expiry, save, scrape, users and scale
+                 (${DEFAULT_SCALE.sessions}); the others, except login, memory, sizes and large-keys,
+                 grow and shrink with it
   --visits N     how many visits the returning node of "scale" gets in a second (${DEFAULT_SCALE.visits})
   --seconds N    how long tomcat, spring and express measure pages that mostly read (${SECONDS});
                  their other phases, tomcat-peak and idle grow and shrink with it

@@ -15,6 +15,7 @@ import { errorMessage } from "./errors.js";
 import { CONFIG_FILE } from "./host/layout.js";
 import { SetupError } from "./host/setup-error.js";
 import { disableIfRetired } from "./machine/machine.js";
+import { machineKeys } from "./machine/tomcat-keys.js";
 import { STEP_VARIABLE } from "./site/stage.js";
 
 /** `EX_CONFIG` of sysexits.h. */
@@ -38,6 +39,7 @@ async function run(args: readonly string[]): Promise<void> {
     table: TABLE,
     usualFile: existsSync(CONFIG_FILE) ? CONFIG_FILE : undefined,
     examine: (file) => examine(file, log),
+    tomcatKeys: machineKeys,
   });
   if (args[0] === "leave" && process.exitCode === 0) disableIfRetired(log);
 }

@@ -1,5 +1,6 @@
 /** A Redis server over a node of its own, in this process. */
 import { createMemoryNetwork, createMesh, type Mesh, type Transport } from "session-mesh";
+import type { Clock } from "../../../packages/sidecar/src/keyspace/key-session.js";
 import { Keyspace, type KeyspaceOptions } from "../../../packages/sidecar/src/keyspace/keyspace.js";
 import {
   type Command,
@@ -54,17 +55,18 @@ interface ListenerOptions {
   readonly settings?: Partial<RedisSettings>;
   readonly extra?: readonly Command<Connection>[];
   readonly keys?: KeyspaceOptions;
+  readonly clock?: Clock;
 }
 
 /** Opens a listener on a node; closing the listener closes the node. */
 export async function openListenerOn(
   mesh: Mesh,
-  { settings, extra = [], keys }: ListenerOptions = {},
+  { settings, extra = [], keys, clock }: ListenerOptions = {},
 ): Promise<TestListener> {
   const failures: unknown[] = [];
   const all = createCommandTable();
   const others = all.names.flatMap((name) => all.find(name) ?? []);
-  const keyspace = new Keyspace(mesh, keys);
+  const keyspace = new Keyspace(mesh, keys, clock);
   const server = new RedisServer({
     settings: { ...DEFAULT_REDIS_SETTINGS, ...settings },
     table: new CommandTable(others, extra),

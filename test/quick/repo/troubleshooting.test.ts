@@ -19,7 +19,7 @@ test.each([
   "1 node runs alone",
   "knows no cookie secret of",
   "No problem found",
-  "No live session found",
+  "live session",
   "the sidecar is not ready",
   "write to the storage in",
   "session-mesh-kept",

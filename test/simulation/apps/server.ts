@@ -117,7 +117,7 @@ export class Server {
         sessions: new Sessions({ ...context, users }),
         records: this.#records,
         problems: { addSource: ignore },
-        inspector: { prefixes: new Set<string>() },
+        inspector: { clients: new Map() },
         // There are no HTTP responses for a store to watch.
         closed: Promise.resolve(),
         nowMs: () => run.wallMs(),

@@ -1,7 +1,10 @@
 /** Finds and ends the sessions of plain Tomcats by user, from Java and from the command. */
-import { writeFileSync } from "node:fs";
+import { execFile } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { localNode } from "../../../packages/session-mesh/src/command/node-client.js";
+import { listUsers } from "../../../packages/session-mesh/src/command/users.js";
 import { Program, scratchDirectory, until } from "../../kit/index.js";
 import { ask, LinkedSidecars } from "../../kit/sidecars/linked-sidecars.js";
 import { BUILT, type Sidecar } from "../../kit/sidecars/sidecars.js";
@@ -119,6 +122,43 @@ describe.skipIf(missingFor("10"))("users of Tomcat", { timeout: 180_000 }, () =>
     expect(await api(two, "sessionsOf", "Zoë")).toBe("[]");
     expect((await user.get(one, "add?name=user&value=a")).status).toBe(200);
     await until("it warns", () => one.log().includes("SM_TOMCAT_USER_UNKNOWN"));
+  });
+
+  test("the command says why a session has ended", async () => {
+    const why = (id: string | undefined): Promise<string> =>
+      new Promise((resolve) => {
+        const line = [...BUILT, "sessions", "--stdin", "--node", "two"];
+        execFile(process.execPath, line, (_, out) => resolve(out)).stdin?.end(`JSESSIONID=${id}`);
+      });
+    const user = await logIn(one, "/second");
+    const before = user.id;
+    await user.get(one, "/second/do/regenerate");
+    const after = user.id;
+    expect(await why(before)).toMatch(/^The id of this session of \/second was replaced/);
+    expect(await why(after)).toMatch(
+      /^Found 1 live session\.\nThe session of \/second is live on two, one/,
+    );
+    await user.get(one, "/second/do/logout");
+    expect(await why(after)).toMatch(/^The session of \/second was logged out/);
+    // Neither Tomcat's background round nor the user's return may leave a tombstone.
+    const idle = new Browser();
+    await idle.get(one, "idle?value=1");
+    const { id } = idle;
+    await until("it has expired", async () => !(await why(id)).startsWith("Found"));
+    await idle.get(one, "set?name=cart&value=tea");
+    expect(await why(id)).toMatch(/^The session of \/ expired at .* after 1 idle second\./);
+  });
+
+  test("a user in a sealed attribute is listed by name only with Tomcat's key", async () => {
+    const user = new Browser();
+    await user.get(one, "set?name=user&value=Grace");
+    const keys = [readFileSync(join(scratch.path, "key"), "utf8")];
+    const list = async (known: string[]) =>
+      listUsers(await localNode("one", true), undefined, () => known);
+    expect((await list(["another key", ...keys])).lines[3]).toMatch(/^Grace +\/ +1 /);
+    const without = await list([]);
+    expect(without.lines.join("\n")).toMatch(/^\(name unreadable\) +\/ [^]*Run it as root/m);
+    expect(JSON.stringify(without)).not.toContain(user.id);
   });
 
   test("a logout during a cut says so, and ends a login beyond it when it heals", async () => {

@@ -2,6 +2,7 @@
 import { createHmac } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import type { TomcatKeys } from "session-mesh/internal";
+import { TOMCAT_KEY_FILE } from "../host/layout.js";
 
 /** The Manager's limits. */
 const KEY_LENGTH_MIN = 16;
@@ -11,6 +12,16 @@ const FILE_BYTES_MAX = 65_536;
 export function keysIn(file: string): string[] {
   const keys = linesOf(file);
   return keys.every((key) => key.length >= KEY_LENGTH_MIN) ? keys : [];
+}
+
+/** The keys of this machine's Tomcats. None if this user may not read them. */
+export function machineKeys(): string[] {
+  try {
+    return keysIn(TOMCAT_KEY_FILE);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EACCES") return [];
+    throw error;
+  }
 }
 
 /** The lines that are neither blank nor comments. */

@@ -20,7 +20,7 @@ import type { Mark } from "../model/view-model.js";
 import { Comparisons } from "./comparisons.js";
 import { ask, type Access, readEvents } from "./event-stream.js";
 import { adminAt, type LiveAddress } from "./live-address.js";
-import { type Lookup, lookUp, type Query } from "./lookup.js";
+import { type Found, lookUp, type Query } from "./lookup.js";
 import { observedAt } from "./observed-node.js";
 import { PushedBytes } from "./pushed-bytes.js";
 import type { Batch, CopyLook, Action, Source } from "./source.js";
@@ -112,26 +112,10 @@ class Live implements Source {
     return Promise.all(reached.map((node) => this.#lookAt(node, session)));
   }
 
-  async search(query: Query): Promise<readonly Lookup[]> {
+  search(query: Query): Promise<Found> {
     const reached = this.#address.via ? [] : [...this.#nodes.values()];
-    const asked = reached.flatMap(({ admin, status }) =>
-      status ? lookUp({ node: status.node, admin }, query, this.#access) : [],
-    );
-    const answers = await Promise.all(asked);
-    const relayed = answers.flatMap(({ peers = [] }) => peers);
-    return this.#health.members
-      .filter(({ state }) => state !== "left")
-      .map(({ name: node }) => {
-        const own = answers.find((answer) => answer.node === node);
-        const sessions = relayed.find((peer) => peer.node === node && peer.sessions)?.sessions;
-        return (
-          own ?? {
-            node,
-            sessions: sessions ?? [],
-            ...(!sessions && { error: "unknown, it does not answer" }),
-          }
-        );
-      });
+    const admins = reached.flatMap(({ admin, status }) => (status ? admin : []));
+    return lookUp(admins, query, this.#access);
   }
 
   readonly address = (): undefined => undefined;

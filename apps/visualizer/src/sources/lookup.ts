@@ -1,44 +1,48 @@
-/** Asks a node for the sessions of a user or a cookie. */
-import type { Millis } from "@session-mesh/core";
+/** Asks the nodes for the sessions of a user, a cookie or a hash. */
+import type { Lookup } from "session-mesh/browser-internal";
 import { ask, type Access, Refused } from "./event-stream.js";
 import { ANSWER_MS } from "./watched-node.js";
 
 /** What an operator searches for. */
 export interface Query {
-  readonly by: "cookie" | "user";
+  readonly by: "cookie" | "user" | "hash";
   readonly text: string;
 }
 
-/** The answer of one node. */
-export interface Lookup {
-  readonly node: string;
-  readonly sessions: readonly {
-    readonly name: string;
-    readonly status: "live" | "expired" | "destroyed";
-    readonly expiresAtMs?: Millis;
-    readonly bytes?: number;
-  }[];
-  /** What the other members answered to it. */
-  readonly peers?: readonly { readonly node: string; readonly sessions?: Lookup["sessions"] }[];
-  /** Why the node could not search. */
-  readonly error?: string;
+/** What the nodes have, or why none could search. */
+export type Found = Lookup | { readonly error: string };
+
+/** A sidecar goes through all its keys, and waits twice for a silent peer. */
+const SEARCH_MS = 4 * ANSWER_MS;
+
+/** Asks each of these admin servers, because the page may reach both sides of a partition. */
+export async function lookUp(
+  admins: readonly string[],
+  query: Query,
+  access: Access,
+): Promise<Found> {
+  const answers = await Promise.all(admins.map((admin) => askOne(admin, query, access)));
+  const lookups = answers.filter((answer) => "node" in answer);
+  const main = lookups.find(({ background }) => background) ?? lookups[0];
+  if (!main) return answers[0] ?? { error: "The page reaches no node, and cannot search." };
+  const peers = new Map<string, Lookup["peers"][number]>();
+  // A node's own answer comes last, and so replaces what the others say of it.
+  for (const { node, sessions } of [...lookups.flatMap((each) => each.peers), ...lookups]) {
+    if (node !== main.node && (sessions ?? !peers.has(node))) peers.set(node, { node, sessions });
+  }
+  return { ...main, peers: [...peers.values()] };
 }
 
-/** The query travels in a header, because addresses end up in access logs. */
-export async function lookUp(
-  { node, admin }: { readonly node: string; readonly admin: string },
-  { by, text }: Query,
-  { token }: Access,
-): Promise<Lookup> {
+/** A cookie or a user travels in a header, because addresses end up in access logs. */
+async function askOne(admin: string, { by, text }: Query, { token }: Access): Promise<Found> {
   try {
-    const headers = { [`x-session-${by}`]: encodeURIComponent(text) };
-    const access = { token, signal: AbortSignal.timeout(ANSWER_MS) };
-    return (await (
-      await ask(new URL("lookup?everywhere", admin), access, { headers })
-    ).json()) as Lookup;
+    const encoded = encodeURIComponent(text);
+    const path = by === "hash" ? `lookup?session=${encoded}&everywhere` : "lookup?everywhere";
+    const headers = by === "hash" ? {} : { [`x-session-${by}`]: encoded };
+    const access = { token, signal: AbortSignal.timeout(SEARCH_MS) };
+    return (await (await ask(new URL(path, admin), access, { headers })).json()) as Lookup;
   } catch (error) {
     const isExplained = error instanceof Refused && error.status !== 404;
-    const reason = isExplained ? error.message : "does not answer";
-    return { node, sessions: [], error: reason };
+    return { error: isExplained ? error.message : "No node answers, so the page cannot search." };
   }
 }

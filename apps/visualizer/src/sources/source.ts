@@ -5,7 +5,7 @@ import type { DeployLog } from "../model/deploy-log.js";
 import type { Fact } from "../model/fact.js";
 import type { Health, Verdict } from "../model/health.js";
 import type { Mark } from "../model/view-model.js";
-import type { Lookup, Query } from "./lookup.js";
+import type { Found, Query } from "./lookup.js";
 
 /** An action of the visitor. A source lists those that it supports in `actions`. */
 export type Action =
@@ -95,7 +95,7 @@ export interface Source {
   /** A session on every node that is reached. */
   look(session: string): Promise<readonly CopyLook[]>;
   /** Finds sessions on every node, where the source can. */
-  search?(query: Query): Promise<readonly Lookup[]>;
+  search?(query: Query): Promise<Found>;
   /** Like `look` for a past moment, if the source can replay. Empty if that takes too long. */
   lookBack?(session: string, atMs: Millis): Promise<readonly CopyLook[]>;
   /** A link to this moment of the run, if the source supports links. */

@@ -37,7 +37,10 @@ export async function ask<Answer>(
   throw unreachableError("SM_CLI_NOT_ADMIN", { node: nameOf(target) });
 }
 
-/** A node's name or URL may have run on into a secret. A session's `value` stays as it is. */
+/** What comes from a session stays as it is. */
+const UNCENSORED: ReadonlySet<string> = new Set(["value", "user", "sealed"]);
+
+/** A node's name or URL may have run on into a secret. */
 function censored(part: unknown): unknown {
   if (typeof part === "string") return withoutSecrets(part);
   if (Array.isArray(part)) return part.map(censored);
@@ -45,7 +48,7 @@ function censored(part: unknown): unknown {
   return Object.fromEntries(
     Object.entries(part).map(([key, each]) => [
       withoutSecrets(key),
-      key === "value" ? each : censored(each),
+      UNCENSORED.has(key) ? each : censored(each),
     ]),
   );
 }

@@ -1,7 +1,7 @@
 /** Runs a command line, for both binaries: finds the command, parses the rest, prints the result. */
 import { plainText } from "@session-mesh/core";
 import { VERSION } from "../runtime/version.js";
-import { libraryHandlers } from "./handlers.js";
+import { type Host, libraryHandlers } from "./handlers.js";
 import {
   allCommands,
   type LibraryCommand,
@@ -11,7 +11,6 @@ import {
 import { helpOf, overview } from "./line/help.js";
 import { findCommand, hasFlag, type CommandLookup, parse, unknownCommand } from "./line/parse.js";
 import { CommandError, EXIT, type Outcome, printable, usageError } from "./output.js";
-import type { Examiner } from "./doctor-target.js";
 
 export type { Check, DoctorTarget } from "./doctor.js";
 export type { GivenByRow, SidecarTable } from "./line/command.js";
@@ -19,7 +18,7 @@ export { FLAGS as LIBRARY_FLAGS } from "./line/flags.js";
 export { CommandError, EXIT } from "./output.js";
 
 /** What the sidecar's binary adds. */
-export interface Sidecar extends Examiner {
+export interface Sidecar extends Host {
   readonly table: SidecarTable;
   /** These print as they go, and set `process.exitCode` or throw if they fail. */
   readonly handlers: Readonly<Record<SidecarCommand, (given: never) => void | Promise<void>>>;

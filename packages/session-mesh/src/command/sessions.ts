@@ -2,7 +2,9 @@
 import type { OutgoingHttpHeaders } from "node:http";
 import { isSessionId } from "@session-mesh/core";
 import type { Census } from "../health/census.js";
-import type { Lookup } from "../health/inspector.js";
+import { answerOf, type Fate, stateOn } from "../health/sessions/answer.js";
+import { relativeText, textOf } from "../health/sessions/answer-text.js";
+import type { Lookup } from "../health/sessions/lookup.js";
 import { duration } from "../messages/finding.js";
 import type { Logout } from "../node/control-handler.js";
 import { ask, type Target } from "./node-client.js";
@@ -57,35 +59,38 @@ export async function census(target: Target): Promise<Outcome> {
   return { code: EXIT.ok, json, lines };
 }
 
-/** The copies of a cookie's or a user's sessions on all nodes. */
+/** Says whether the sessions of a cookie or a user are live, or why not, and lists their copies. */
 export async function lookUp(target: Target, headers: OutgoingHttpHeaders): Promise<Outcome> {
-  const json = await ask<Lookup>(target, "/lookup?everywhere", { headers });
-  const nodes = [json, ...json.peers];
-  const copies = nodes.flatMap(({ sessions = [] }) => sessions);
-  const live = new Set(copies.filter(({ status }) => status === "live").map(({ name }) => name));
-  const lines = [
-    live.size > 0 ? `Found ${counted(live.size, "live session")}.` : "No live session found.",
-  ];
-  if (json.count > json.sessions.length)
-    lines[0] = `Found ${json.count} live sessions. The latest ${json.sessions.length} follow.`;
-  for (const name of new Set(copies.map((copy) => copy.name))) {
-    const rows = nodes.map(({ node, sessions }) => {
-      const copy = sessions?.find((each) => each.name === name);
-      if (!copy) return [node, sessions ? "absent" : "no answer"];
-      const times = [copy.createdAtMs, copy.expiresAtMs, copy.absoluteExpiresAtMs].map(fromNow);
-      return [node, copy.status, ...times, size(copy.bytes ?? 0)];
-    });
-    lines.push(
-      "",
-      `Session ${name}`,
-      ...table([["NODE", "STATE", "CREATED", "EXPIRES", "AT THE LATEST", "SIZE"], ...rows]),
+  const lookup = await ask<Lookup>(target, "/lookup?everywhere", { headers });
+  const answer = answerOf(lookup);
+  const text = textOf(answer, lookup);
+  const { background: _, ...copies } = lookup;
+  return {
+    code: answer.reason === "live" ? EXIT.ok : EXIT.problem,
+    json: { ...copies, ...answer, text },
+    lines: [...text, ...answer.fates.flatMap((fate) => tableOf(lookup, fate))],
+  };
+}
+
+function tableOf(lookup: Lookup, fate: Fate): string[] {
+  if (fate.name === undefined) return [];
+  const nowMs = lookup.background?.nowMs ?? Date.now();
+  const rows = [lookup, ...lookup.peers].map(({ node, sessions }) => {
+    const copy = sessions?.find(({ name }) => name === fate.name);
+    const state = stateOn(lookup, node, fate);
+    if (copy?.bytes === undefined || state === "deleted") return [node, state];
+    const times = [copy.createdAtMs, copy.expiresAtMs, copy.absoluteExpiresAtMs].map((atMs) =>
+      typeof atMs === "number" ? relativeText(atMs, nowMs) : "-",
     );
-    const value = json.sessions.find((copy) => copy.name === name)?.value;
-    if (value) lines.push(...JSON.stringify(value, undefined, 2).split("\n"));
-  }
-  const silent = json.peers.filter(({ sessions }) => !sessions).map(({ node }) => node);
-  if (silent.length > 0) lines.push(`No answer from: ${silent.join(", ")}.`);
-  return { code: live.size > 0 ? EXIT.ok : EXIT.problem, json, lines };
+    return [node, state, ...times, size(copy.bytes)];
+  });
+  const value = lookup.sessions.find(({ name }) => name === fate.name)?.value;
+  return [
+    "",
+    `Session ${fate.name}`,
+    ...table([["NODE", "STATE", "CREATED", "EXPIRES", "AT THE LATEST", "SIZE"], ...rows]),
+    ...(value ? JSON.stringify(value, undefined, 2).split("\n") : []),
+  ];
 }
 
 /** Ends sessions, and names the nodes that may still serve them. */
@@ -105,10 +110,4 @@ export async function logOut(target: Target, headers: OutgoingHttpHeaders): Prom
     json,
     lines: [`Ended ${counted(json.ended, "session")}. ${rest}`],
   };
-}
-
-function fromNow(atMs: number | undefined): string {
-  if (typeof atMs !== "number") return "-";
-  const ms = atMs - Date.now();
-  return ms > 0 ? `in ${duration(ms)}` : `${duration(-ms)} ago`;
 }

@@ -1,36 +1,55 @@
 /** What an operator looks for. It travels in headers, because proxies log URLs. */
 import type { IncomingMessage } from "node:http";
 import { unescape } from "node:querystring";
+import { isSessionId, type SessionId } from "@session-mesh/core";
 import { errorMessage } from "../messages/errors.js";
 import { ID_LENGTH_MIN, withoutRouting } from "../values/routed-cookies.js";
 
 /** How many cookies of one header are tried. Up to 28 of them are version cookies. */
 const COOKIES_MAX = 64;
 
-/** A user, or else a cookie. */
+/** A user, a cookie, or the name of a stored session. */
 export interface SessionQuery {
   readonly user: string | undefined;
   /** Limits `user` to one of Tomcat's applications. */
   readonly application?: string | undefined;
   readonly cookie: string;
+  readonly name?: SessionId | undefined;
   /** Whether the peers are asked too. */
   readonly isEverywhere: boolean;
 }
 
 /** Reads the query of a request. Throws if it has none. */
-export function queryOf({ headers, url = "" }: IncomingMessage): SessionQuery {
+export function queryOf(request: IncomingMessage): SessionQuery {
+  const { headers, url = "" } = request;
+  const parameters = new URLSearchParams(url.split("?")[1]);
+  const isEverywhere = parameters.has("everywhere");
+  // A name is a keyed hash, which may be logged.
+  const name = parameters.get("session");
+  if (isSessionId(name)) return { user: undefined, cookie: "", name, isEverywhere };
   const user = unescape(String(headers["x-session-user"] ?? "")) || undefined;
-  const application = unescape(String(headers["x-session-application"] ?? "")) || undefined;
   const cookie = unescape(String(headers["x-session-cookie"] ?? ""));
   if ((user === undefined) === (cookie === "")) {
     throw new TypeError(errorMessage("SM_HTTP_QUERY", {}));
   }
-  return { user, application, cookie, isEverywhere: url.endsWith("?everywhere") };
+  return { user, application: applicationOf(request), cookie, isEverywhere };
 }
 
-/** The ids that a text may mean: an id, a cookie's value, `name=value`, or a whole header. */
+/** The application of Tomcat to which a request is limited. */
+export function applicationOf({ headers }: IncomingMessage): string | undefined {
+  return unescape(String(headers["x-session-application"] ?? "")) || undefined;
+}
+
+/**
+ * The ids that a text may mean: an id, a cookie's value, `name=value`, or a whole header. It may be
+ * quoted or URL-encoded, or be a row from a browser's tools.
+ */
 export function idsIn(text: string): string[] {
-  const ids = text.split(";", COOKIES_MAX).flatMap((pair) => {
+  const words = unescape(text)
+    .split(/[\s;,"'`]+/)
+    .filter((word) => word.length >= ID_LENGTH_MIN);
+  const pairs = new Set([...text.split(";", COOKIES_MAX), ...words.slice(0, COOKIES_MAX)]);
+  const ids = [...pairs].flatMap((pair) => {
     const value = pair.slice(pair.indexOf("=") + 1);
     return [pair, value].flatMap((each) => {
       const plain = unescape(each.trim().replace(/^"|"$/g, ""));

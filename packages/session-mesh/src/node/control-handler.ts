@@ -4,7 +4,7 @@ import { pipeline } from "node:stream";
 import { isSessionId, type SessionId } from "@session-mesh/core";
 import { errorMessage } from "../messages/errors.js";
 import type { Mesh } from "../node/mesh.js";
-import { queryOf, type SessionQuery } from "../health/session-query.js";
+import { applicationOf, queryOf, type SessionQuery } from "../health/session-query.js";
 
 /** Ending a sidecar's key can uncover its instance of an earlier period. */
 const INSTANCES_MAX = 3;
@@ -43,6 +43,8 @@ async function route(mesh: Mesh, request: IncomingMessage): Promise<object> {
       return inspector.census();
     case "GET /lookup":
       return inspector.lookup(queryOf(request), inspector.isRevealing);
+    case "GET /users":
+      return inspector.users(applicationOf(request));
     case "POST /logout": {
       const name = request.headers["x-session-name"];
       if (!isSessionId(name)) return logOut(mesh, queryOf(request));
@@ -100,12 +102,14 @@ async function endByCookie({ inspector, records }: Mesh, query: SessionQuery): P
   const ended = new Set<SessionId>();
   for (let round = 0; round < INSTANCES_MAX; round++) {
     const found = await inspector.lookup({ ...query, isEverywhere: round === 0 }, false);
-    for (const { name, status } of [found, ...found.peers].flatMap((each) => each.sessions ?? [])) {
+    for (const copy of [found, ...found.peers].flatMap((each) => each.sessions ?? [])) {
+      const name = copy.name as SessionId;
       // A copy that has expired here may be live on an unreachable node.
-      if (status === "destroyed" || ended.has(name)) continue;
+      if (copy.status === "destroyed" || ended.has(name)) continue;
       if (records.get(name, "envelope").status === "absent") await records.pull(name);
       records.destroy(name);
-      if (records.get(name, "envelope").status === "destroyed") ended.add(name);
+      const isEnded = records.get(name, "envelope").status === "destroyed";
+      if (isEnded && copy.mark !== "deleted") ended.add(name);
     }
   }
   return ended.size;

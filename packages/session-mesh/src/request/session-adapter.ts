@@ -315,8 +315,10 @@ export class SessionAdapter<Incoming> {
   }
 
   #attach(mesh: Mesh): void {
-    const { name, cookie, secrets } = this.settings;
+    const { name, cookie, secrets, storePrefix: prefix, idLength } = this.settings;
     this.mesh = mesh;
+    const client = { keeper: "adapter", prefix, signsIds: idLength === 48 } as const;
+    mesh.inspector.clients.set(`adapter ${idLength} ${prefix}`, client);
     this.starting = undefined;
     const reason = whyRejected(name, cookie);
     if (reason !== undefined) mesh.warn(logLine("SM_COOKIE_REJECTED", { reason }));

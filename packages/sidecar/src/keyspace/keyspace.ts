@@ -197,6 +197,11 @@ export class Keyspace {
     return this.#keys.key(id, nowMs, clientId) ?? this.#local.key(id, nowMs);
   }
 
+  /** The windows of time in which a key can have a session now, and their length. */
+  get windows(): { readonly numbers: number[]; readonly lengthMs: Millis } {
+    return { numbers: this.#keys.windowsAt(this.nowMs()), lengthMs: this.#keys.lifetimeMs };
+  }
+
   /** The live key that a session holds, in any database. */
   keyIn(session: MeshKey["session"]): KeyId | undefined {
     return this.#keys.keyIn(session, undefined) ?? this.#keys.keyIn(session, MEMCACHED_DB);

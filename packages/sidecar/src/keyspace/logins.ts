@@ -9,17 +9,24 @@
  * Each name finds the session. Tomcat gives one for the user of its application, one for that user
  * of any application, and those by which an OpenID provider knows the login.
  */
-import { createHash } from "node:crypto";
 import type { Millis } from "session-mesh";
-import { ALIASES_MAX, type Login, unconfirmedMembers, type Users } from "session-mesh/internal";
+import {
+  ALIASES_MAX,
+  isSealed,
+  type Login,
+  type NamedUser,
+  unconfirmedMembers,
+  USER_HASH_LENGTH,
+  userInField,
+  type Users,
+} from "session-mesh/internal";
 import type { Steps } from "../runtime/slices.js";
-import { RefusedWrite } from "./key.js";
+import { type Field, type Key, NO_VALUE, RefusedWrite } from "./key.js";
 import type { MeshKey } from "./mesh-key.js";
 import type { MeshKeys } from "./mesh-keys.js";
 
 const LOGIN_FIELD = "mesh:user";
-const NAME_LENGTH = 22;
-const LOGIN = new RegExp(`^\\d{1,15}( [\\w-]{1,${NAME_LENGTH}}){1,${1 + ALIASES_MAX}}$`);
+const LOGIN = new RegExp(`^\\d{1,15}( [\\w-]{1,${USER_HASH_LENGTH}}){1,${1 + ALIASES_MAX}}$`);
 
 /** Where the field lies in a key's document. A node tracks users only if it is given a path. */
 export const LOGIN_PATH: readonly string[] = ["h", LOGIN_FIELD];
@@ -27,10 +34,37 @@ export const LOGIN_PATH: readonly string[] = ["h", LOGIN_FIELD];
 /** The most sessions listed for a user, to stay within Tomcat's timeout. Logouts are unlimited. */
 const LISTED_MAX = 10_000;
 
-/** The name that Tomcat's jar gives a user of one application, or of all. */
-export function nameOfUser(user: string, application = ""): string {
-  const hash = createHash("sha256").update(`${application}\0${user}`);
-  return hash.digest("base64url").slice(0, NAME_LENGTH);
+/** How much of a session is searched for its user's name. */
+const SEARCHED_BYTES_MAX = 24 * 1_024;
+
+/** The container's login as text and as an object, and Spring Security's. */
+const USUAL_FIELDS = ["p", "q", "a:SPRING_SECURITY_CONTEXT"];
+
+/** The user who has logged in to a Tomcat's session, or else the fields that may hide the name. */
+export function userOfSession(keyName: string, key: Key): NamedUser {
+  // The first two names are those of the user who logged in, even after a switch to another.
+  const hashes = textOf(key.field(LOGIN_FIELD) ?? NO_VALUE)
+    .split(" ")
+    .slice(1, 3);
+  const rankOf = ([name, value]: Field): number => (USUAL_FIELDS.includes(name) ? 0 : value.length);
+  const fields = [...key.fields()]
+    .filter(([name]) => USUAL_FIELDS.includes(name) || name.startsWith("a:"))
+    .sort((a, b) => rankOf(a) - rankOf(b));
+  const sealed: [string, string][] = [];
+  let roomBytes = SEARCHED_BYTES_MAX;
+  for (const [name, bytes] of fields) {
+    if (name.length + bytes.length > roomBytes) continue;
+    roomBytes -= name.length + bytes.length;
+    const value = Buffer.from(bytes);
+    const user = isSealed(value) ? undefined : userInField(name, value, hashes);
+    if (user !== undefined) return { user };
+    if (isSealed(value))
+      sealed.push([Buffer.from(name, "latin1").toString(), value.toString("base64")]);
+  }
+  return {
+    user: null,
+    ...(sealed.length > 0 && { sealed: { key: keyName, hashes, fields: sealed } }),
+  };
 }
 
 export class Logins {

@@ -64,11 +64,33 @@ test("the command finds and ends sessions, and drains any node but the last", as
   expect(await run("logout", cookie)).toMatch(/^0 Ended 1 session. All/);
   expect(b.sessions.open(id).status).toBe("destroyed");
   expect(await run("logout", cookie)).toMatch(/^1 No session found/);
+  expect(await run("sessions --stdin", cookie)).toMatch(
+    /^1 The session was logged out.*b +logged out/s,
+  );
+  expect(await run("sessions --stdin --json", cookie)).toMatch(/^1 .*"reason":"logged-out"/);
   expect(await run("logout --user bob --json")).toBe('0 {"ok":true,"ended":1,"unconfirmed":[]}\n');
   expect(await run("drain")).toMatch(/^78 .*--node: a, b/);
   expect(await run("drain --node b")).toMatch(/^0 b may stop now/);
   expect(await run("drain --node a")).toMatch(/^1 Do not stop a/);
   expect([a.readiness().ready, b.readiness().ready]).toEqual([true, false]);
+});
+
+test("--users prints names as text, and only through the control socket", async () => {
+  const a = await start("a");
+  const user = "\u001b[2Jeve\nA_KEY=1\u202e";
+  const id = await stored(a, { user, pin: "sesame" });
+  await stored(a, { cart: [] });
+  const [text, json] = [await run("sessions --users"), await run("sessions --users --json")];
+  expect(text).toContain(String.raw`\u001b[2Jeve\u000aA_KEY=1\u202e  -`);
+  expect(text).toMatch(/^0 1 user is logged in\..*1 session has no known user.*`userAttribute`/s);
+  expect(JSON.parse(json.slice(2)).users).toMatchObject([{ user, sessions: 1 }]);
+  for (const hidden of [id, "sesame", "\u001b", "\u202e"])
+    expect(text + json).not.toContain(hidden);
+  const admin = createAdmin(a);
+  onTestFinished(() => admin.close());
+  const url = await admin.listen({ port: 0 });
+  expect(await run(`sessions --users ${url}`)).toMatch(/^78 .*only on this machine/);
+  expect((await fetch(`${url}/users`)).status).toBe(404);
 });
 
 test("the command ends a sidecar's key, and reports its wrong clock and then its death", async () => {

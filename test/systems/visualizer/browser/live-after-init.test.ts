@@ -66,7 +66,7 @@ test.skipIf(!hasChromium)(
 
     await page.getByRole("searchbox").fill("ada");
     await page.getByRole("button", { name: "Find session" }).click();
-    await textOf(".session-search ul").toMatch(/(live until[^]*){3}/);
+    await textOf(".session-search ul").toMatch(/a: live, b: live, c: live/);
     await page.getByLabel("Details").check();
     await textOf(".matrix header p").toBe("1 session, equal on all nodes");
     await textOf(".session").toMatch(/same everywhere[^]*values are hidden\tvalues are hidden/);

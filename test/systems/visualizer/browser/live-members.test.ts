@@ -50,7 +50,20 @@ test.skipIf(!release)("the live page shows old and new nodes", { timeout: 120_00
     await page.getByRole("searchbox").fill(text);
     await page.getByRole("button", { name: "Find session" }).click();
     await textOf("#session-title").toContain(mesh.sessions.nameOf(id).slice(0, 8));
-    await textOf(".session-search ul").toContain("live until");
+    await textOf(".session-search ul").toContain("is live on");
+  }
+
+  // The panel follows its session to the end, and a miss shows no earlier session.
+  await sessions[5]!.destroy();
+  await textOf(".session").toMatch(/The session was logged out at/);
+  for (const [cookie, answer] of [
+    [sessions[5]!.id, /was logged out at[^]*new: logged out/],
+    ["an-invented-cookie-0123456789", /never issued this id[^]*usual causes/],
+  ] as const) {
+    await page.getByRole("searchbox").fill(cookie);
+    await page.getByRole("button", { name: "Find session" }).click();
+    await textOf(".session-search ul").toMatch(answer);
+    expect(await page.locator("#session-title").count()).toBe(0);
   }
 
   await textOf(".alarms").toContain("sessionsMax");

@@ -5,13 +5,13 @@ import type { Batch } from "../../sources/source.js";
 import { agreementOf } from "./agreement.js";
 import { Demo } from "./demo.js";
 import { Deploy } from "./deploy.js";
+import { FoundSession } from "./found-session.js";
 import { HealButton } from "../parts/heal-button.js";
 import { liveAnswer } from "./live-sentence.js";
 import { Matrix } from "../panels/matrix/matrix.js";
 import { Members, withCode } from "./members.js";
 import { MeshPanel } from "../panels/mesh/mesh-panel.js";
 import type { Selection } from "../panels/session/selection.js";
-import { Session } from "../panels/session/session.js";
 import { SessionSearch } from "./session-search.js";
 import { TimeBar } from "../panels/timeline/time-bar.js";
 import { Timeline } from "../panels/timeline/timeline.js";
@@ -33,7 +33,7 @@ export function LivePage(properties: {
   const notes = live.verdict === "none" ? [] : (live.verdict?.notes ?? []);
   const open = (session: string): void => {
     selection.open(session);
-    setFound(true);
+    setFound(session !== "");
   };
   return (
     <>
@@ -63,7 +63,7 @@ export function LivePage(properties: {
           <SessionSearch player={player} open={open} />
         </Members>
         {player.isPast && <p class="note">The panels below show the past.</p>}
-        {(hasDetails || hasFound) && <Session player={player} selection={selection} />}
+        {(hasDetails || hasFound) && <FoundSession player={player} selection={selection} />}
         {!hasLanes && <MeshPanel player={player} session={selection.id} />}
         <Matrix player={player} session={selection.id} open={open} />
         <Timeline player={player} hasPlots={hasDetails} />

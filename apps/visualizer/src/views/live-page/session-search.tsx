@@ -1,28 +1,30 @@
 /** Finds the sessions of a support request on every node. */
 import { useRef, useState } from "preact/hooks";
-import type { Lookup, Query } from "../../sources/lookup.js";
+import { answerOf, type Lookup, stateOn, textOf } from "session-mesh/browser-internal";
+import type { Found, Query } from "../../sources/lookup.js";
 import type { Player } from "../../player.js";
+import { withCode } from "./members.js";
 
 interface Properties {
   readonly player: Player;
+  /** Opens a session's panel. An empty name closes it. */
   readonly open: (session: string) => void;
 }
 
-const STATUS_TEXT = { live: "live", expired: "expired", destroyed: "logged out" };
-
-/** Opens the first session that it finds. */
+/** Opens the first live session that it finds. */
 export function SessionSearch({ player, open }: Properties): preact.JSX.Element {
-  const [answers, setAnswers] = useState<readonly Lookup[]>([]);
+  const [found, setFound] = useState<Found | undefined>(undefined);
   const latest = useRef<Query | undefined>(undefined);
   const search = async (form: FormData): Promise<void> => {
     const query = { by: form.get("by"), text: (form.get("text") as string).trim() } as Query;
     latest.current = query;
-    setAnswers([]);
-    const found = (await player.source.search?.(query)) ?? [];
+    setFound(undefined);
+    open("");
+    const result = await player.source.search?.(query);
     if (latest.current !== query) return;
-    setAnswers(found);
-    const first = found.flatMap(({ sessions }) => sessions).find(({ status }) => status === "live");
-    if (first) open(first.name);
+    setFound(result);
+    const first = result && "node" in result ? answerOf(result).fates[0] : undefined;
+    if (first?.reason === "live" && first.name) open(first.name);
   };
   return (
     <form
@@ -47,21 +49,36 @@ export function SessionSearch({ player, open }: Properties): preact.JSX.Element 
       />
       <button type="submit">Find session</button>
       <ul aria-live="polite">
-        {answers.map(({ node, sessions, error }) => (
-          <li key={node}>
-            {node}: {sessions.length === 0 && (error ?? "no such session")}
-            {sessions.map(({ name, status, expiresAtMs, bytes }) => (
-              <button key={name} type="button" class="link" onClick={() => open(name)}>
-                {player.nameOf(name)} {STATUS_TEXT[status]}
-                {status === "live" &&
-                  expiresAtMs &&
-                  ` until ${new Date(expiresAtMs).toLocaleString()}`}
-                {bytes !== undefined && `, ${bytes} bytes`}
-              </button>
-            ))}
-          </li>
-        ))}
+        {found && "error" in found && <li>{found.error}</li>}
+        {found && "node" in found && <AnswerItems lookup={found} player={player} open={open} />}
       </ul>
     </form>
+  );
+}
+
+/** The sentences of `session-mesh sessions`, and each session's state on every node. */
+function AnswerItems(properties: Properties & { readonly lookup: Lookup }): preact.JSX.Element {
+  const { lookup, player, open } = properties;
+  const answer = answerOf(lookup);
+  const nodes = [lookup, ...lookup.peers].map(({ node }) => node).toSorted();
+  return (
+    <>
+      {textOf(answer, lookup).map((line, index) => (
+        <li key={index}>{withCode(line)}</li>
+      ))}
+      {answer.fates.map(
+        ({ name, ...fate }) =>
+          name && (
+            <li key={name}>
+              <button type="button" class="link" onClick={() => open(name)}>
+                {player.nameOf(name)}
+              </button>
+              {nodes
+                .map((node) => `${node}: ${stateOn(lookup, node, { ...fate, name })}`)
+                .join(", ")}
+            </li>
+          ),
+      )}
+    </>
   );
 }

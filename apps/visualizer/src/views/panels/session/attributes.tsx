@@ -15,6 +15,7 @@ interface Properties {
   readonly sideWrites: readonly SideWrites[];
   /** Undefined for a read-only source. */
   readonly write: Write | undefined;
+  readonly stateOf: ((copy: CopyLook) => string | undefined) | undefined;
 }
 
 const STATUS: Readonly<Record<CopyLook["status"], string>> = {
@@ -29,7 +30,8 @@ const STATUS: Readonly<Record<CopyLook["status"], string>> = {
 };
 
 /** One row for each field. */
-export function Attributes({ columns, sideWrites, write }: Properties): preact.JSX.Element {
+export function Attributes(properties: Properties): preact.JSX.Element {
+  const { columns, sideWrites, write, stateOf } = properties;
   const values = columns.map(attributesOf);
   const keys = [...new Set(values.flatMap((value) => Object.keys(value)))].toSorted();
   const statuses = new Set(columns.map(({ status }) => status));
@@ -39,8 +41,8 @@ export function Attributes({ columns, sideWrites, write }: Properties): preact.J
       {!isPlain && (
         <tr>
           <th scope="row">state</th>
-          {columns.map(({ node, status }) => (
-            <td key={node}>{STATUS[status]}</td>
+          {columns.map((copy) => (
+            <td key={copy.node}>{stateOf?.(copy) ?? STATUS[copy.status]}</td>
           ))}
         </tr>
       )}

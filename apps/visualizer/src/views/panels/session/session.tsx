@@ -25,6 +25,8 @@ interface Properties {
   readonly selection: Selection;
   /** Only the values, and the buttons that the current idea needs. */
   readonly isPlain?: boolean;
+  /** Replaces the usual word for the state of a copy. */
+  readonly stateOf?: (copy: CopyLook) => string | undefined;
   readonly children?: preact.ComponentChildren;
 }
 
@@ -33,6 +35,7 @@ export function Session({
   player,
   selection,
   isPlain = false,
+  stateOf,
   children,
 }: Properties): preact.JSX.Element {
   const { session, copies, nodes, show } = selection;
@@ -69,7 +72,7 @@ export function Session({
               ))}
             </tr>
           </thead>
-          <Attributes sideWrites={sideWrites} columns={columns} write={write} />
+          <Attributes sideWrites={sideWrites} columns={columns} write={write} stateOf={stateOf} />
           {session && columns.every(({ value }) => value === undefined) && (
             <Fingerprints session={session} columns={columns} />
           )}

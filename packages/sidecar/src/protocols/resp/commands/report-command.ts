@@ -85,6 +85,8 @@ function facts(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
     host: text("host"),
     prefix: text("prefix"),
     instance: text("instance") || undefined,
+    keyPrefix: text("keyPrefix") || undefined,
+    route: text("route") || undefined,
     appBase: text("appBase"),
     xmlBase: text("xmlBase"),
     autoDeploy: text("autoDeploy") === "true",

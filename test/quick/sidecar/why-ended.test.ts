@@ -1,0 +1,153 @@
+/** Why a session in a sidecar has ended, with the commands that Tomcat's jar sends. */
+import type { Mesh } from "session-mesh";
+import { Applications, nameOfUser } from "session-mesh/internal";
+import { beforeEach, expect, test } from "vitest";
+import { answerOf } from "../../../packages/session-mesh/src/health/sessions/answer.js";
+import type { Lookup } from "../../../packages/session-mesh/src/health/sessions/lookup.js";
+import { LOGIN_PATH } from "../../../packages/sidecar/src/keyspace/logins.js";
+import { useNamesOf } from "../../../packages/sidecar/src/keyspace/session-search.js";
+import { startCluster, stopDate, whenOver } from "../../kit/index.js";
+import { answerFor } from "../../kit/nodes/answers.js";
+import { openListenerOn } from "../../kit/sidecars/redis-listener.js";
+import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+
+const MINUTE = 60_000;
+
+beforeEach(stopDate);
+
+async function sidecarOn(mesh: Mesh) {
+  const clock = { wallMs: () => mesh.nowMs(), elapsedMs: () => mesh.nowMs() };
+  const listener = await openListenerOn(mesh, { clock });
+  whenOver(() => listener.close());
+  mesh.inspector.applications = new Applications();
+  useNamesOf(listener.keyspace);
+  const connection = await RespConnection.open({ port: listener.port });
+  whenOver(() => connection.close());
+  // The jar sends UTF-8.
+  const redis = {
+    call: (...words: string[]) =>
+      connection.call(...words.map((word) => Buffer.from(word).toString("latin1"))),
+  };
+  return {
+    mesh,
+    redis,
+    create: (key: string, ...fields: string[]) => {
+      const set = ["SET", `${1 + fields.length / 2}`, "m", "1", ...fields];
+      return redis.call("MESH.SAVE", key, `${30 * MINUTE}`, "create", ...set);
+    },
+    report: async (name: string, ...facts: string[]) => {
+      await redis.call("MESH.REPORT", name, name, "serving", "0", "1.0", "9.9");
+      await redis.call("MESH.FACTS", name, ...facts);
+    },
+  };
+}
+
+async function twoSidecars() {
+  const cluster = await startCluster({ mesh: { userAttribute: LOGIN_PATH } });
+  await cluster.clock.advance(MINUTE);
+  const [a, b] = [await sidecarOn(cluster.nodes[0]), await sidecarOn(cluster.nodes[1])];
+  return { cluster, a, b, newId: () => a.mesh.sessions.createId() };
+}
+
+test("a tombstone is found by what a Tomcat has reported to another node, with any form of the route", async () => {
+  const { a, b, newId } = await twoSidecars();
+  const id = newId();
+  await a.create(`site:/café:${id}.web.one`);
+  await a.redis.call("MESH.DESTROY", `site:/café:${id}.web.one`);
+  expect((await answerFor(b.mesh, id)).text).toContain("No Tomcat has reported");
+  await a.report("/café", "keyPrefix", "site:/café:", "route", "web.one");
+  const fate = { reason: "logged-out", application: "site:/café", endMs: a.mesh.nowMs() };
+  for (const cookie of [id, `JSESSIONID=${id}.web.one`, `lb~${id}~web~one~.web.two`])
+    expect((await answerFor(b.mesh, cookie)).fates).toMatchObject([fate]);
+});
+
+test("without any report, another session shows the application, and the cookie its route", async () => {
+  const { a, newId } = await twoSidecars();
+  const [ended, other] = [newId(), newId()];
+  await a.create(`site:/shop:${other}`);
+  await a.redis.call("MESH.DESTROY", `site:/shop:${ended}.web.one`);
+  for (const cookie of [`${ended}.web.one`, `"${ended}~web~one~.two"`])
+    expect((await answerFor(a.mesh, cookie)).reason).toBe("logged-out");
+});
+
+test("the id from before a login is replaced, despite its link and a late logout", async () => {
+  const { cluster, a, b, newId } = await twoSidecars();
+  const [before, after] = [newId(), newId()];
+  for (const id of [before, after]) await a.create(`tomcat:/:${id}`);
+  await a.create(`renamed-tomcat:/:${before}`, "id", after);
+  await a.redis.call("MESH.DESTROY", `tomcat:/:${before}`, "REGENERATED");
+  const fate = { reason: "replaced", endMs: a.mesh.nowMs() };
+  await cluster.clock.advance(MINUTE);
+  await a.redis.call("MESH.DESTROY", `tomcat:/:${before}`);
+  expect((await answerFor(b.mesh, before)).fates).toMatchObject([fate]);
+  const both = await answerFor(b.mesh, `Cookie: JSESSIONID=${before}; JSESSIONID=${after}`);
+  expect(both.fates).toMatchObject([{ reason: "live", application: "/" }, fate]);
+});
+
+test("a session has expired as soon as Tomcat is told so, even if a node of 0.20 calls it live", async () => {
+  const { cluster, a, b, newId } = await twoSidecars();
+  const id = newId();
+  await a.report("/shop");
+  await a.create(`tomcat:/shop:${id}`);
+  const usedAtMs = a.mesh.nowMs();
+  await cluster.clock.advance(10 * MINUTE);
+  const [live] = (await answerFor(b.mesh, id)).fates;
+  expect(live).toMatchObject({ reason: "live", usedMs: [usedAtMs, expect.any(Number)] });
+  await cluster.clock.advance((live?.endMs ?? 0) - a.mesh.nowMs() + 100);
+  expect(String(await a.redis.call("MESH.LOAD", `tomcat:/shop:${id}`))).toMatch(/^expired/);
+  expect((await answerFor(b.mesh, id)).text).toMatch(/^.*\/shop expired at .* 30 idle minutes/);
+
+  const query = { user: undefined, cookie: id, isEverywhere: false };
+  const own = await b.mesh.inspector.lookup(query, false);
+  const { name, digest } = own.sessions[0] as Required<Lookup["sessions"][0]>;
+  const beside = (copy: Lookup["sessions"][0]) =>
+    answerOf({ ...own, peers: [{ node: "old", sessions: [copy] }] }).reason;
+  expect(beside({ name, digest, status: "live" })).toBe("expired");
+  expect(beside({ name, digest: { a: 1, b: 2 }, status: "live" })).toBe("live");
+  expect(beside({ name, status: "destroyed" })).toBe("ended");
+
+  await cluster.clock.advance(5 * MINUTE);
+  expect((await answerFor(b.mesh, id)).reason).toBe("probably-expired");
+});
+
+test("a Redis client's deleted key is not live, and its unknown id is not called foreign", async () => {
+  const { a } = await twoSidecars();
+  await a.report("/shop");
+  const id = "abcdefghijklmnopqrstuvwxyz";
+  expect((await answerFor(a.mesh, id)).reason).toBe("never-issued");
+  await a.redis.call("SET", `PHPREDIS_SESSION:${id}`, "x", "EX", "900");
+  expect((await answerFor(a.mesh, id)).reason).toBe("live");
+  await a.redis.call("DEL", `PHPREDIS_SESSION:${id}`);
+  expect((await answerFor(a.mesh, id)).reason).toBe("ended");
+  expect((await answerFor(a.mesh, `${id}2`)).reason).toBe("unknown");
+  expect((await answerFor(a.mesh, "0123456789ABCDEF".repeat(2))).reason).toBe("never-issued");
+});
+
+test("a user's name is the text that the index has hashed, and other keys are not sessions", async () => {
+  const { cluster, a, b, newId } = await twoSidecars();
+  const logIn = async (application: string, user: string, ...fields: string[]) => {
+    const names = `${nameOfUser(user, application)} ${nameOfUser(user)}`;
+    const login = ["mesh:user", `${a.mesh.nowMs()} ${names}`];
+    await a.create(`tomcat:${application}:${newId()}`, ...login, "a:pin", "s1234", ...fields);
+    await cluster.clock.advance(1_000);
+  };
+  await logIn("/shop", "ada", "p", "FORM\0ada\0admin");
+  await logIn("/wiki", "ada", "p", "FORM\0ada");
+  await logIn("/shop", "Zoë", "p", "FORM\0shared", "a:user", "sZoë");
+  await logIn("/shop", "bob", "a:SPRING_SECURITY_CONTEXT", "j..t\0\u0004ROLEt\0\u0003bob..");
+  await logIn("/shop", "hidden");
+  await logIn("/shop", "ada", "p", "FORM\0ada");
+  await a.create(`tomcat:/blog:${newId()}`, "a:login", "seve");
+  for (const prefix of ["renamed-tomcat:/shop:", "tomcat-sso::"]) await a.create(prefix + newId());
+  await a.redis.call("SET", `cache:page:${newId()}`, "x");
+  const { users, unknown } = await b.mesh.inspector.users();
+  expect(users.map((row) => `${row.user} ${row.application} ${row.sessions}`)).toEqual([
+    "ada /shop 2",
+    "null /shop 1",
+    "bob /shop 1",
+    "Zoë /shop 1",
+    "ada /wiki 1",
+  ]);
+  expect(unknown).toEqual({ sessions: 1, applications: ["/blog"] });
+  expect((await b.mesh.inspector.users("/wiki")).count).toBe(1);
+});
