@@ -127,6 +127,19 @@ function downProblem(state: NodeState, peer: string, address: string, forMs: Mil
     : finding(about, "SM_NODE_DOWN", { node, peer, address, age: duration(forMs) });
 }
 
+/** The seeds that did not answer, and at which this process has never known a node. */
+export function unknownSeeds({
+  health,
+  machines,
+  unreached,
+}: Pick<NodeState, "health" | "machines" | "unreached">): NodeState["health"]["seeds"] {
+  const others = machines.filter(({ node }) => node !== health.node);
+  const known = new Set([...health.members, ...others].map(({ address }) => address));
+  return health.seeds.filter(
+    ({ address, node }) => node === undefined && unreached.has(address) && !known.has(address),
+  );
+}
+
 /**
  * Seeds at which no node was ever known. While this node has peers, a seed whose machine answers
  * that no node runs there is only a spare entry of the list.
@@ -134,10 +147,7 @@ function downProblem(state: NodeState, peer: string, address: string, forMs: Mil
 export function seedProblems(state: NodeState): Finding[] {
   const { health, unreached, remembered } = state;
   const others = state.machines.filter(({ node }) => node !== health.node);
-  const known = new Set([...health.members, ...others].map(({ address }) => address));
-  const seeds = health.seeds.filter(
-    ({ address, node }) => node === undefined && unreached.has(address) && !known.has(address),
-  );
+  const seeds = unknownSeeds(state);
   if (seeds.length === 0 || state.isLeaving || state.isJoining) return [];
   const failureAt = (address: string): string => `${address}: ${unreached.get(address)}`;
   const unresolved = (about: { node: string; end?: string }, peer: string): Finding | undefined => {

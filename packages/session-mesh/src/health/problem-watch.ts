@@ -16,11 +16,14 @@ import { ProcessMonitor } from "./process-monitor.js";
 import { type Absence, absenceOf, Machines, retiredAddresses } from "./machines.js";
 import type { NodeState } from "./node-state.js";
 import { comparedLimits, PeerConditions } from "./peer-conditions.js";
-import { awayNodes, missingNodes } from "./peer-problems.js";
+import { awayNodes, missingNodes, unknownSeeds } from "./peer-problems.js";
 import { findProblems, slownessOf } from "./problems.js";
 import { Symptoms } from "./symptoms.js";
 
 const REVIEW_MS: Millis = 1_000;
+
+/** Keeps a report within the length of a signal. */
+const VACANT_SEEDS_MAX = 5;
 
 /** While one of these problems lasts, stale reads and degraded writes are expected. */
 const CAUSES: readonly ProblemId[] = [
@@ -141,6 +144,19 @@ export class ProblemWatch {
     const { machines, remembered } = this;
     const health = this.#node.health();
     return awayNodes({ health, machines: machines.all, remembered }).map(absenceOf);
+  }
+
+  /**
+   * @internal The configured seeds at which no node answers. After all nodes have restarted, they
+   * are the only trace of a member that has not. A machine has its stored list instead.
+   */
+  vacantSeeds(): string[] {
+    if (this.machines.isKept) return [];
+    const state = { health: this.#node.health(), machines: this.machines.all };
+    return unknownSeeds({ ...state, unreached: this.#unreached })
+      .map(({ address }) => address)
+      .filter((address) => !this.remembered.includes(address))
+      .slice(0, VACANT_SEEDS_MAX);
   }
 
   /** @internal The nodes and seeds that `status` reports as out of reach, for however long. */

@@ -22,3 +22,18 @@ test.each(["0.19.0", "0.100.0", "1.0.0"])("finds no problem in a node of %s", (v
   expect(hasWarning).toBe(false);
   expect(headline).toMatch(/^No problem found/);
 });
+
+test.each([
+  ["tcp://c:1", /^2 nodes run and are connected\. No node answers at the seed tcp:\/\/c:1,/],
+  ["tcp://b:1", /^No problem found/],
+])("warns of the vacant seed %s unless a member is there", (seed, headline) => {
+  const members = ["a", "b"].map((node) => ({
+    node,
+    address: `tcp://${node}:1`,
+    state: "alive",
+    report: { node, version: "0.20.0", uptimeMs: 0, clockOffsetMs: 0, vacantSeeds: [seed] },
+  }));
+  const verdict = verdictOf({ problems: [], vanished: [], members } as unknown as ClusterReport);
+  expect(verdict).toMatchObject({ isWell: true, hasWarning: seed === "tcp://c:1" });
+  expect(verdict.headline).toMatch(headline);
+});
