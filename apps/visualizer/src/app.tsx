@@ -28,6 +28,11 @@ export function App({ player, launcher, run }: Properties): preact.JSX.Element {
       {(!player || player.source.kind === "simulated") && (
         <Ideas key="tabs" player={player} launcher={launcher} />
       )}
+      {player?.notice && (
+        <p class="notice" role="alert">
+          {player.notice}
+        </p>
+      )}
       {player ? (
         <Page key={`page ${run}`} player={player} launcher={launcher} />
       ) : (
@@ -55,6 +60,15 @@ function Lesson({ launcher }: Pick<Properties, "launcher">): preact.JSX.Element 
 function Page({ player, launcher }: { readonly player: Player; readonly launcher: Launcher }) {
   const selection = useSelection(player);
   const { live, source, viewModel } = player;
+  if (player.openedShare !== undefined) {
+    return (
+      <p class="wait">
+        <label>
+          Replaying the run up to its moment <progress value={player.openedShare} />
+        </label>
+      </p>
+    );
+  }
   if (source.kind === "simulated" && viewModel.nodes.size === 0 && !player.isPast) {
     return (
       <p class="wait" role="status">

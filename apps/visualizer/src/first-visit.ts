@@ -14,6 +14,9 @@ export type Idea = keyof typeof IDEAS;
 /** When the visitor arrives, in virtual time. */
 export const VISIT_AT_MS = 3_000;
 
+/** The session that the scene follows. */
+export const FIRST_SESSION = "ada";
+
 export const FIRST_VISIT: readonly DatedAction[] = [
   {
     atMs: 2_000,

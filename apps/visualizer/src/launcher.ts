@@ -53,6 +53,13 @@ export class Launcher {
     this.simulate({ ...plan, actions: FIRST_VISIT }, Math.max(VISIT_AT_MS, atMs), { idea });
   }
 
+  /** Says what has failed, above the first scene. */
+  fallBack(what: string, reason: string): void {
+    const notice = `${what}: ${reason.replace(/\.$/, "")}. The first story is shown instead.`;
+    const plan = { nodes: 4, seed: 1, actions: FIRST_VISIT };
+    this.simulate(plan, VISIT_AT_MS, { idea: "crash", notice });
+  }
+
   /** Shows the step of the lesson that the page's address names. */
   openLesson(): void {
     this.close();
@@ -66,21 +73,25 @@ export class Launcher {
   simulate(
     plan: Plan,
     atMs: Millis,
-    told: Pick<Play, "story" | "idea" | "madeWith" | "session"> = {},
+    told: Pick<Play, "story" | "idea" | "madeWith" | "session" | "forkedAtMs" | "notice"> = {},
   ): void {
-    const source = simulated(plan, atMs);
+    const source = simulated(plan, atMs, (reason) => {
+      // If the first scene fails too, another attempt would not help.
+      if (!told.notice) this.fallBack("The run has stopped", reason || "its code did not load");
+    });
     this.open({
       source,
       actions: plan.actions,
       ...told,
       fork: (fromMs, actions) => {
         const atMs = Math.floor(fromMs);
-        const done = planIn(new URL(source.address(atMs) ?? "", window.location.href)).plan;
+        const done = planIn(new URL(source.address(0) ?? "", window.location.href)).plan;
         const before = done.actions.filter((each) => each.atMs <= fromMs);
         const now = actions.map((action) => ({ atMs, action }));
         this.simulate({ ...done, actions: [...before, ...now] }, atMs, {
           ...(told.idea && { idea: told.idea }),
           session: this.#player?.shownSession,
+          forkedAtMs: atMs,
         });
       },
     });
@@ -107,8 +118,9 @@ export class Launcher {
   /** Replays a seed of the simulator's suite, and shows the run. */
   async rerun(run: SuiteRun, session?: string): Promise<void> {
     const closeCount = this.#closeCount;
-    const recording = await suiteRecording(run);
+    const recording = await suiteRecording(run).catch((error: Error) => error);
     if (closeCount !== this.#closeCount) return;
+    if (recording instanceof Error) throw recording;
     this.#play(recording, { atMs: run.atMs, madeWith: run.build, session });
   }
 
@@ -130,7 +142,7 @@ export class Launcher {
           const untilMs = Math.floor(Math.min(fromMs, brokenAtMs - 1));
           const { seed, override, build } = run;
           const plan = { nodes: 0, seed, suite: { override, untilMs }, actions: [] };
-          this.simulate(plan, untilMs, { madeWith: build });
+          this.simulate(plan, untilMs, { madeWith: build, forkedAtMs: untilMs });
         }),
     });
   }

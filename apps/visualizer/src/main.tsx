@@ -35,22 +35,28 @@ openAddress();
 
 function openAddress(): void {
   launcher.close();
+  open().catch((error: Error) => launcher.fallBack("This address cannot be opened", error.message));
+}
+
+async function open(): Promise<void> {
   const query = new URLSearchParams(window.location.search);
-  const story = STORIES.find(({ id }) => id === query.get("story"));
-  const idea = (Object.keys(IDEAS) as Idea[]).find((each) => each === query.get("idea"));
-  const { plan, atMs, build } = planIn(window.location);
-  const suiteRun = suiteRunIn(window.location.search);
-  const room = roomIn(window.location);
-  const cluster = liveAddress(window.location);
-  const isMade = plan.suite !== undefined || plan.actions.length > 0;
-  const session = query.get("session") ?? undefined;
   if (query.has("details")) showDetails(true);
+  const room = roomIn(window.location);
   if (room) {
     // The page's address is the invitation to the room.
     window.history.replaceState(null, "", addressOfRoom(room));
-    void launcher.enter(room);
-  } else if (cluster) launcher.watch(cluster);
-  else if (isMade)
+    return launcher.enter(room);
+  }
+  const cluster = liveAddress(window.location);
+  if (cluster) return launcher.watch(cluster);
+  const story = STORIES.find(({ id }) => id === query.get("story"));
+  const idea = (Object.keys(IDEAS) as Idea[]).find((each) => each === query.get("idea"));
+  if (query.has("story") && !story) throw new Error("it names a story that does not exist");
+  if (query.has("idea") && !idea) throw new Error("it names a scene that does not exist");
+  const { plan, atMs, build } = planIn(window.location);
+  const suiteRun = suiteRunIn(window.location.search);
+  const session = query.get("session") ?? undefined;
+  if (plan.suite !== undefined || plan.actions.length > 0)
     launcher.simulate(plan, atMs, {
       madeWith: build,
       session,
@@ -63,7 +69,7 @@ function openAddress(): void {
       <p class="wait">Seed {suiteRun.seed} is being replayed. This takes a few seconds.</p>,
       root,
     );
-    void launcher.rerun(suiteRun, session);
+    await launcher.rerun(suiteRun, session);
   } else if (story) launcher.openStory(story);
   else launcher.visit(plan, idea ?? "crash", atMs);
 }

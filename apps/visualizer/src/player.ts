@@ -1,9 +1,10 @@
 /** Connects a source to the views: the moment shown, the speed, and one redraw for each frame. */
 import type { Millis } from "@session-mesh/core";
-import type { Idea } from "./first-visit.js";
+import { FIRST_SESSION, type Idea } from "./first-visit.js";
 import type { Fact } from "./model/fact.js";
+import { isAnswered } from "./model/health.js";
 import { History, type Landmark } from "./model/history.js";
-import type { ViewModel } from "./model/view-model.js";
+import { type ViewModel, withNodesUnknown } from "./model/view-model.js";
 import type { DatedAction } from "./simulation/plan.js";
 import type { Batch, Action, Source } from "./sources/source.js";
 import { planOf, type Story } from "./stories/story.js";
@@ -30,6 +31,10 @@ export interface Play {
   readonly madeWith?: string | undefined;
   /** The id of the session to show first. */
   readonly session?: string | undefined;
+  /** The moment of an earlier run at which the visitor began this one. */
+  readonly forkedAtMs?: Millis;
+  /** Why this run is shown instead of the one that was asked for. */
+  readonly notice?: string | undefined;
 }
 
 export class Player {
@@ -38,6 +43,13 @@ export class Player {
   readonly idea: Idea | undefined;
   readonly madeWith: string | undefined;
   readonly linkedSession: string | undefined;
+  readonly notice: string | undefined;
+  /** Why the visitor's latest change was not made. */
+  refusal: string | undefined;
+  /** How much of a shared run has been replayed, until its moment is reached. */
+  openedShare: number | undefined;
+  /** Whether no node of a live cluster answers at the moment shown. */
+  isBlind = false;
   /** The id of the session on the page, for links to this run. */
   shownSession = "";
   /** What is shown now. */
@@ -50,6 +62,7 @@ export class Player {
   pace = 1;
   isPlaying = true;
   readonly #fork: Play["fork"];
+  readonly #forkedAtMs: Millis | undefined;
   readonly #actions: DatedAction[];
   readonly #history: History;
   readonly #names = new Map<string, string>();
@@ -61,7 +74,8 @@ export class Player {
   /** Listeners that have not yet been notified of a text change. */
   #untold: (() => void)[] = [];
 
-  constructor({ source, actions = [], story, idea, fork, madeWith, session }: Play) {
+  constructor(play: Play) {
+    const { source, actions = [], story, idea, fork, madeWith, session } = play;
     this.source = source;
     // A recording is in memory anyway, so all of it is kept.
     this.#history = new History(source.kind === "replay" ? EVERYTHING : {});
@@ -69,7 +83,9 @@ export class Player {
     this.idea = idea;
     this.madeWith = madeWith;
     this.linkedSession = session;
+    this.notice = play.notice;
     this.#fork = fork;
+    this.#forkedAtMs = play.forkedAtMs;
     this.#actions = [...actions];
     this.viewModel = this.#history.viewModel();
   }
@@ -113,6 +129,17 @@ export class Player {
     const { story, viewModel } = this;
     if (!story || viewModel.nowMs < story.endsAtMs) return false;
     return this.#actions.length === planOf(story).actions.length;
+  }
+
+  /** Whether the visitor's latest action has begun this run, from a moment of another. */
+  get isJustForked(): boolean {
+    const atMs = this.#forkedAtMs ?? Infinity;
+    return this.viewModel.nowMs >= atMs && this.done.every((each) => each.atMs <= atMs);
+  }
+
+  /** The name of the session that the story or the idea is about. */
+  get subject(): string | undefined {
+    return this.story?.session ?? (this.idea && FIRST_SESSION);
   }
 
   /** Whether the run has ended, and the visitor can take over at any moment of it. */
@@ -174,7 +201,11 @@ export class Player {
   /** Applies an action. At a past moment, it starts a new run from there. */
   act(...actions: readonly Action[]): void {
     const { nowMs } = this.viewModel;
+    if (actions.length === 0 || this.openedShare !== undefined) return;
     if (this.isPast && this.#fork) return this.#fork(nowMs, actions);
+    // The action happens in the present, and so does its result.
+    if (this.isLive) this.#history.follow();
+    this.refusal = undefined;
     this.#actions.push(...actions.map((action) => ({ atMs: nowMs, action })));
     this.#actions.sort((a, b) => a.atMs - b.atMs);
     for (const action of actions) this.source.act(action);
@@ -190,6 +221,12 @@ export class Player {
     if (this.isStoryOver) this.#history.seek(this.story?.steps[0]?.atMs ?? 0);
     this.isPlaying = true;
     this.#passTime();
+  }
+
+  /** Playing would never catch up with a live source. */
+  returnToPresent(): void {
+    this.#history.follow();
+    this.play();
   }
 
   /** Pauses the view. A live source keeps running. */
@@ -257,6 +294,8 @@ export class Player {
     // No batch follows that would bring the text up to date.
     if (batch.isLast) this.tellSoon();
     this.live = batch.live;
+    this.refusal = batch.refusal ?? this.refusal;
+    this.openedShare = batch.openedShare;
     if (batch.showFromMs !== undefined) this.#history.seek(batch.showFromMs);
     this.redraw();
   }
@@ -270,11 +309,25 @@ export class Player {
       if (this.isPast) this.redraw();
       else this.#passTime();
     }
-    this.viewModel = this.#history.viewModel();
-    if (this.live) this.viewModel = { ...this.viewModel, marks: this.live.marks };
+    this.viewModel = this.#history.viewModel(this.#isKept);
+    if (this.live) this.#showLive(this.live);
     if (this.isPlaying && this.isStoryOver) this.pause();
     for (const draw of this.#drawings) draw();
     this.#emit(frameAtMs);
+  }
+
+  /** A session on the page stays there after its end. A room goes on to its next session. */
+  readonly #isKept = (id: string): boolean =>
+    this.source.kind !== "room" &&
+    (id === this.shownSession || id === this.linkedSession || this.nameOf(id) === this.subject);
+
+  #showLive({ health, marks }: NonNullable<Batch["live"]>): void {
+    const { viewModel } = this;
+    const nodes = [...viewModel.nodes.values()];
+    this.isBlind =
+      !nodes.some(({ known, state }) => known !== "none" && state !== "down") ||
+      (!this.isPast && !isAnswered(health));
+    this.viewModel = { ...(this.isBlind ? withNodesUnknown(viewModel) : viewModel), marks };
   }
 
   /** Notify one listener per frame to keep frames short, but all at once after a visitor's action. */

@@ -21,14 +21,18 @@ export function alarmsOf(health: Health): Problem[] {
   return [...alarms.values()];
 }
 
+export function downAlarm({ name, isUnlisted }: Member): Problem {
+  const text = isUnlisted
+    ? `${name} was a member, and the nodes that run now have not heard from it.`
+    : `${name} answers neither this page nor another node.`;
+  const end = isUnlisted ? "reload this page" : `run \`session-mesh forget ${name}\``;
+  const remedy = `Start it, or check its machine and network. If it is gone for good, ${end}.`;
+  return { id: "node-down", node: name, text, remedy };
+}
+
 function lostPeers(health: Health): Problem[] {
   const down = health.members.filter(({ state }) => state === "down");
-  const alarms = down.map(({ name }) => ({
-    id: "node-down",
-    node: name,
-    text: `${name} answers neither this page nor another node.`,
-    remedy: `Start it, or check its machine and network. If it is gone for good, run \`session-mesh forget ${name}\`.`,
-  }));
+  const alarms = down.map(downAlarm);
   if (health.cuts.length > 0) {
     const isPartition = health.sides.length > 1;
     alarms.unshift({

@@ -5,7 +5,7 @@ import type { TraceEvent } from "@session-mesh/sim";
 export type Fact = { readonly atMs: Millis } & StreamEvent;
 
 /** A fact without its time. */
-export type StreamEvent = TraceEvent | Forgetting | Unlisted | Loading | Compared;
+export type StreamEvent = TraceEvent | Forgetting | Unlisted | Loading | Compared | DeployWait;
 
 /** A node has compared some sessions with its peers. Those not in `peers` did not answer. */
 export interface Compared {
@@ -33,6 +33,13 @@ interface Loading {
   readonly type: "node-loading";
   readonly node: string;
   readonly isLoading: boolean;
+}
+
+/** A simulated deploy has to wait, waits for something else now, or no longer waits. */
+interface DeployWait {
+  readonly type: "deploy-waits";
+  readonly node: string;
+  readonly waitsFor: readonly string[] | undefined;
 }
 
 /** Removes a node that is down and will not return. */

@@ -1,12 +1,13 @@
 import { expect, test } from "vitest";
 import { type Health, healthOf, type Observation } from "./health.js";
 
-/** A node that answers the page. A peer's state is "alive" only with a link. */
-function seen(node: string, states: Record<string, string>): Observation {
+/** A node that answers the page. Its address is its first letter. A peer's state is "alive" only with a link. */
+function seen(node: string, states: Record<string, string>, writer = 1): Observation {
   const peers = Object.entries(states).map(
     ([peer, state]) => [peer, { state, linkCount: Number(state === "alive") }] as const,
   );
-  return { status: { node }, peers: new Map(peers) } as unknown as Observation;
+  const members = [node, ...Object.keys(states)].map((name) => ({ node: name, address: name[0] }));
+  return { status: { node, members, writer }, peers: new Map(peers) } as unknown as Observation;
 }
 
 const STOPPED = [seen("a", { b: "left" })];
@@ -24,4 +25,25 @@ test.each([
   for (const [at, moment] of moments.entries()) health = healthOf(moment, at * 2_000, health);
   expect(health?.cuts).toEqual(cuts);
   expect(health?.sides).toHaveLength(cuts.length + 1);
+});
+
+const THREE = [seen("a", { b: "alive", c: "alive" })];
+const TWO = [seen("a", { b: "alive" }, 2)];
+
+test.each([
+  ["the others have restarted without it", [THREE, [], TWO, TWO], ["c"]],
+  ["a process that knew it has dropped it", [THREE, [], [seen("a", { b: "alive" })], TWO], []],
+  ["it has returned", [THREE, [], TWO, THREE], []],
+  [
+    "it has returned under a new name",
+    [THREE, [], [seen("a", { b: "alive", c2: "alive" }, 2)]],
+    [],
+  ],
+  ["it has shut down", [THREE, [seen("a", { b: "alive", c: "left" })], TWO], []],
+  ["it was forgotten", [THREE, [seen("a", { b: "alive", c: "gone" })], TWO], []],
+])("whether a member is missing if %s", (_name, moments: Observation[][], missing) => {
+  let health: Health | undefined;
+  for (const [at, moment] of moments.entries()) health = healthOf(moment, at * 600_000, health);
+  const down = health?.members.filter(({ state }) => state === "down");
+  expect(down).toMatchObject(missing.map((name) => ({ name, isUnlisted: true })));
 });

@@ -98,6 +98,10 @@ export interface Member {
   readonly failure: Observation["failure"];
   /** When it left or went down, if known. */
   readonly goneAtMs: Millis | undefined;
+  /** Its address in the mesh, and the processes that have listed it last. */
+  readonly listing?: { readonly address: string | undefined; readonly writers: readonly number[] };
+  /** It is down, and only the page remembers it: the nodes that answer have started since. */
+  readonly isUnlisted?: boolean;
 }
 
 /** Whether the page knows that a node is stopping, while the node's status does not say so yet. */
@@ -122,12 +126,17 @@ export interface Health {
   readonly failed: readonly Observation[];
 }
 
+/** Whether any node answers the page. */
+export function isAnswered({ members }: Pick<Health, "members">): boolean {
+  return members.some(({ status }) => status);
+}
+
 /** A node that comes up has this long to link before a missing link is a cut. */
 const CONNECT_MS: Millis = 6_000;
 
 const byName = new Intl.Collator("en", { numeric: true });
 
-/** Trusts only the nodes that answer now. */
+/** Trusts only the nodes that answer now, but a member stays until one of them accounts for it. */
 export function healthOf(
   observations: readonly Observation[],
   nowMs: Millis,
@@ -149,9 +158,20 @@ export function healthOf(
   // A node that vanished long ago is no member any more, but still a problem.
   const vanished = [...answering.values()].flatMap(({ status }) => status?.report?.vanished ?? []);
   for (const { node } of vanished) names.add(node);
+  const forgotten = forgottenMembers(before, [...answering.values()]);
+  for (const { name } of forgotten) names.add(name);
   const members = [...names]
     .toSorted(byName.compare)
-    .map((name) => memberOf(name, answering, failed))
+    .map((name): Member => {
+      const member = memberOf(name, answering, failed);
+      const earlier = forgotten.find((each) => each.name === name);
+      const isUnlisted = !!earlier && member.state === "down" && answering.size > 0;
+      return {
+        ...member,
+        isUnlisted,
+        listing: earlier?.listing ?? listingOf(name, [...answering.values()]),
+      };
+    })
     .map((each): Member =>
       blamed("node-refused").includes(each.name) && !hasPeer(each)
         ? { ...each, state: "refused", goneAtMs: undefined }
@@ -181,6 +201,34 @@ export function healthOf(
   });
   const cutAtMs = lastUnlinked(cuts.flatMap(viewsOf));
   return { members, connecting, sides, cuts, cutAtMs, problems, failed };
+}
+
+function listingOf(
+  name: string,
+  answering: readonly Observation[],
+): NonNullable<Member["listing"]> {
+  const statuses = answering.flatMap(({ status, peers }) => {
+    const isMissed = status?.report?.vanished?.some(({ node }) => node === name);
+    return status && (status.node === name || peers.has(name) || isMissed) ? status : [];
+  });
+  const { address } =
+    statuses.flatMap(({ members }) => members).find(({ node }) => node === name) ?? {};
+  return { address, writers: statuses.map(({ writer }) => writer) };
+}
+
+/** The members that nobody lists, because all processes that did have ended or do not answer. */
+function forgottenMembers(before: Health | undefined, answering: readonly Observation[]): Member[] {
+  const statuses = answering.flatMap(({ status }) => status ?? []);
+  return (before?.members ?? []).filter(({ name, state, listing }) => {
+    if (state === "left" || state === "draining" || !listing?.writers.length) return false;
+    // A process without a fixed name returns under a new one, at the same address.
+    const isAccountedFor = statuses.some(
+      ({ writer, members }) =>
+        listing.writers.includes(writer) ||
+        members.some(({ address }) => address === listing.address),
+    );
+    return !isAccountedFor && listingOf(name, answering).writers.length === 0;
+  });
 }
 
 function connectingAmong(names: readonly string[], nowMs: Millis, before: Health | undefined) {

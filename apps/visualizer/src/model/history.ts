@@ -10,6 +10,7 @@ import { FRAME_SHOWN_MS } from "./mesh-scene.js";
 import { Painter } from "./painter.js";
 import type { ViewModel } from "./view-model.js";
 import { Scene } from "./scene.js";
+import type { IsKept } from "./session-scene.js";
 
 /**
  * At 170 bytes a fact: 34 MB at most, which is half a minute of twenty busy nodes. A page that has been
@@ -65,9 +66,11 @@ export class History {
   }
 
   /** The view model to be drawn now. */
-  viewModel(): ViewModel {
-    const present = this.#painter.paint();
-    return this.#past ? { ...present, ...this.#past.scene.show(this.#past.nowMs) } : present;
+  viewModel(isKept?: IsKept): ViewModel {
+    const present = this.#painter.paint(this.#painter.nowMs, isKept);
+    return this.#past
+      ? { ...present, ...this.#past.scene.show(this.#past.nowMs, isKept) }
+      : present;
   }
 
   /** The last facts of a kind until the moment shown, oldest first. */

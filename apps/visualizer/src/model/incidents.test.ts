@@ -12,7 +12,10 @@ function linesFor(
   const incidents = new Incidents();
   return moments.flatMap(([state, answers, ...problems], index) => {
     const health = {
-      members: [{ name: "c", state }],
+      members: [
+        { name: "a", state: "running", status: { report: { problems: [] } } },
+        { name: "c", state },
+      ],
       sides: [],
       cuts: [],
       connecting: new Map(),
@@ -45,7 +48,7 @@ test("a node that had shut down has restarted, but one that was out of reach may
 test("a partition that heals link by link is not reported as a new cut", () => {
   const incidents = new Incidents();
   const lines = [[["a"], ["b", "c"]], [["a", "b", "c"]]].flatMap((sides, index) => {
-    const members = [{ name: "a", state: "running" }];
+    const members = [{ name: "a", state: "running", status: { report: { problems: [] } } }];
     const health = {
       members,
       sides,

@@ -1,7 +1,15 @@
 /** Turns the states of a live cluster into one line for each thing that happened. */
 import type { Millis } from "@session-mesh/core";
 import { alarmsOfNode } from "./alarms.js";
-import { cutsText, type Health, type Member, placeOf, sidesText, type Verdict } from "./health.js";
+import {
+  cutsText,
+  type Health,
+  isAnswered,
+  type Member,
+  placeOf,
+  sidesText,
+  type Verdict,
+} from "./health.js";
 import type { Mark } from "./view-model.js";
 
 /** Nodes report one event at slightly different times; a state counts once it lasts this long. */
@@ -33,13 +41,22 @@ interface Subject {
 export class Incidents {
   readonly #subjects = new Map<string, Subject>();
   #openedAtMs: Millis | undefined;
+  #wasAnswered = false;
 
   /** The lines that are new. */
   update(health: Health, nowMs: Millis, verdict: Verdict | undefined): Mark[] {
-    if (health.members.length === 0) return [];
+    // The page's own tunnel or token may have failed, which says nothing about the nodes.
+    const wasAnswered = this.#wasAnswered;
+    this.#wasAnswered = isAnswered(health);
+    if (!this.#wasAnswered) {
+      return wasAnswered ? [{ atMs: nowMs, kind: "fault", text: "no node answers this page" }] : [];
+    }
+    const isBack = !wasAnswered && this.#openedAtMs !== undefined;
     this.#openedAtMs ??= nowMs;
     const states = statesOf(health, verdict);
-    const marks: Mark[] = [];
+    const marks: Mark[] = isBack
+      ? [{ atMs: nowMs, kind: "heal", text: "a node answers this page again" }]
+      : [];
     for (const [name, state] of states) {
       const subject: Subject = this.#subjects.get(name) ?? {
         state,

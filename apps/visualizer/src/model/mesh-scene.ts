@@ -26,6 +26,7 @@ interface NodeRecord extends NodeViewModel {
   known: NodeViewModel["known"];
   isAsked?: boolean;
   isLoading?: boolean;
+  deployWaitsFor?: readonly string[] | undefined;
   startedAtMs?: Millis;
 }
 
@@ -89,6 +90,9 @@ export class MeshScene {
         return this.#flow(fact);
       case "node-loading":
         return this.#load(fact.node, fact.isLoading);
+      case "deploy-waits":
+        this.#node(fact.node).deployWaitsFor = fact.waitsFor;
+        return;
       case "event":
         this.#explain(fact);
         return this.#emit(fact.node, fact.event);
@@ -178,7 +182,8 @@ export class MeshScene {
 
   #explain({ atMs, node, event }: Extract<Fact, { type: "event" }>): void {
     const cause = causeOf(event);
-    if (!cause) return;
+    // A logout names the node itself as its origin.
+    if (!cause || this.nameOf(cause.peer) === node) return;
     const { peer, session, label } = cause;
     const link = this.#link(this.nameOf(peer), node);
     link.messages = withMessage(link.messages, { atMs, isFromA: link.b === node, session, label });

@@ -10,6 +10,7 @@ import type { Fact } from "./fact.js";
 import { Marks } from "./marks.js";
 import { isUnheard, type ViewModel } from "./view-model.js";
 import { type Checkpoint, Scene } from "./scene.js";
+import type { IsKept } from "./session-scene.js";
 import { StepSeries } from "./step-series.js";
 
 export class Painter {
@@ -45,9 +46,9 @@ export class Painter {
   }
 
   /** The view model at `nowMs`, when all that happened until then was applied. */
-  paint(nowMs: Millis = this.nowMs): ViewModel {
+  paint(nowMs: Millis = this.nowMs, isKept?: IsKept): ViewModel {
     this.pass(nowMs);
-    return { ...this.#scene.show(nowMs), ...this.timeline };
+    return { ...this.#scene.show(nowMs, isKept), ...this.timeline };
   }
 
   /** Saves a checkpoint. */
@@ -65,6 +66,8 @@ export class Painter {
 
   readonly #countDiverged = (): number | null => {
     const { size } = this.#scene.sessions.diverged;
-    return size === 0 && [...this.#scene.mesh.nodes.values()].some(isUnheard) ? null : size;
+    const { nodes, up } = this.#scene.mesh;
+    const isUnknown = (nodes.size > 0 && up.length === 0) || [...nodes.values()].some(isUnheard);
+    return size === 0 && isUnknown ? null : size;
   };
 }

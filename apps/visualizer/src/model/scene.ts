@@ -3,7 +3,7 @@ import type { Millis } from "@session-mesh/core";
 import type { Fact } from "./fact.js";
 import { MeshScene, type SavedMesh } from "./mesh-scene.js";
 import type { NodeViewModel, ViewModel } from "./view-model.js";
-import { type SavedSessions, SessionScene } from "./session-scene.js";
+import { type IsKept, type SavedSessions, SessionScene } from "./session-scene.js";
 
 /** A checkpoint. */
 export interface Checkpoint {
@@ -55,10 +55,10 @@ export class Scene {
   }
 
   /** The view model at `nowMs`. All earlier facts must have been applied. */
-  show(nowMs: Millis): Omit<ViewModel, "marks" | "series"> {
+  show(nowMs: Millis, isKept?: IsKept): Omit<ViewModel, "marks" | "series"> {
     this.pass(nowMs);
     this.mesh.sweep(this.#nowMs);
-    this.sessions.sweep(this.#nowMs);
+    this.sessions.sweep(this.#nowMs, isKept);
     return {
       nowMs: this.#nowMs,
       nodes: this.mesh.nodes,

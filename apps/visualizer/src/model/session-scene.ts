@@ -34,11 +34,15 @@ interface SessionRecord extends SessionViewModel {
   merges: SessionViewModel["merges"];
   /** The nodes that were asked for their copy, and had another one. */
   unequal?: readonly string[];
-  /** It has expired on one node. The others will follow. */
-  isExpired: boolean;
+  /** After an expiry on one node, the others will follow. */
+  end?: SessionViewModel["end"];
+  isRecreated?: boolean;
   /** The checkpoint after which this copy of the record was made. */
   readonly epoch: object;
 }
+
+/** Whether a session must stay in the view model after its end. */
+export type IsKept = (id: string) => boolean;
 
 type Former = ReadonlyMap<string, Copy>;
 
@@ -123,7 +127,7 @@ export class SessionScene {
     for (const { id, own, theirs, unequal } of sessions) {
       const record = this.#own(id) ?? this.#begin(id, atMs);
       // The node's own events are newer, if there were any.
-      if (!record.copies.has(node) && !record.isExpired) record.copies.set(node, own);
+      if (!record.copies.has(node) && record.end !== "expiry") record.copies.set(node, own);
       for (const [index, peer] of peers.entries()) {
         if (unread.includes(peer)) record.copies.set(peer, theirs[index]);
       }
@@ -151,12 +155,15 @@ export class SessionScene {
         ];
         return;
       }
-      case "session-destroyed":
-        this.#begin(event.session, atMs).copies.set(node, "destroyed");
+      case "session-destroyed": {
+        const record = this.#begin(event.session, atMs);
+        record.end ??= "logout";
+        record.copies.set(node, "destroyed");
         return this.#compare(event.session, atMs);
+      }
       case "session-collected": {
         const record = this.#begin(event.session, atMs);
-        record.isExpired = true;
+        record.end = "expiry";
         record.copies.delete(node);
         return this.#compare(event.session, atMs);
       }
@@ -164,11 +171,11 @@ export class SessionScene {
   }
 
   /** Forgets sessions that have been over everywhere for a while. */
-  sweep(nowMs: Millis): void {
+  sweep(nowMs: Millis, isKept?: IsKept): void {
     if (nowMs - this.#sweptAtMs < SWEEP_MS) return;
     this.#sweptAtMs = nowMs;
     for (const { id, changedAtMs, copies } of this.#records.values()) {
-      if (nowMs - changedAtMs < OVER_SHOWN_MS) continue;
+      if (nowMs - changedAtMs < OVER_SHOWN_MS || isKept?.(id)) continue;
       if (this.#up.every(({ name }) => !isLive(copies.get(name)))) this.#records.delete(id);
     }
   }
@@ -198,7 +205,10 @@ export class SessionScene {
 
   #holds(atMs: Millis, node: string, event: Extract<EventBody, { digest: unknown }>): void {
     const record = this.#begin(event.session, atMs);
-    record.isExpired = false;
+    const isGone = (): boolean => this.#up.every(({ name }) => !isLive(record.copies.get(name)));
+    const isNew = event.type === "session-created" && record.writes.length > 0;
+    if (isNew && isGone() && !record.end) record.isRecreated = true;
+    if (record.end === "expiry") record.end = undefined;
     record.copies.set(node, fingerhashOf(event.digest));
     if (event.type === "session-committed") {
       const { stamp, rev, operationCount: operations } = event;
@@ -232,7 +242,6 @@ export class SessionScene {
       epoch: this.#epoch,
       changedAtMs: atMs,
       isDiverged: false,
-      isExpired: false,
     };
     this.#records.set(id, record);
     return record;
@@ -251,7 +260,7 @@ export class SessionScene {
   #compare(id: string, atMs: Millis): void {
     const record = this.#records.get(id);
     if (!record) return;
-    const isDiverged = !record.isExpired && differ(record, this.#up);
+    const isDiverged = record.end !== "expiry" && differ(record, this.#up);
     if (isDiverged === record.isDiverged) return;
     if (isDiverged) this.#diverged.set(id, atMs);
     else this.#diverged.delete(id);

@@ -20,6 +20,10 @@ export interface NodeViewModel {
   readonly isAsked?: boolean;
   /** It has started, and is still fetching the sessions. */
   readonly isLoading?: boolean;
+  /** Its deploy has not begun. It waits for these nodes, or with none for a ready node in reach. */
+  readonly deployWaitsFor?: readonly string[] | undefined;
+  /** No node answers the page, so whether this one runs is unknown. */
+  readonly isUnknown?: boolean;
   /** When its latest process started, if the page saw that. */
   readonly startedAtMs?: Millis;
 }
@@ -30,7 +34,8 @@ export function isInTransit({ state, isLoading }: NodeViewModel): boolean {
 }
 
 /** Whether a member may hold copies of which the page hears nothing, as behind a cut. */
-export function isUnheard({ known, isAsked, state, seenBy }: NodeViewModel): boolean {
+export function isUnheard({ known, isAsked, isUnknown, state, seenBy }: NodeViewModel): boolean {
+  if (isUnknown) return true;
   if (known !== "none") return false;
   if (state !== "down") return !isAsked;
   return [...seenBy.values()].includes("down");
@@ -106,6 +111,10 @@ export interface SessionViewModel {
   readonly copies: ReadonlyMap<string, Copy>;
   readonly isDiverged: boolean;
   readonly changedAtMs: Millis;
+  /** How it has ended on some node. */
+  readonly end?: "logout" | "expiry" | undefined;
+  /** A request has created it anew after its last copy was gone. */
+  readonly isRecreated?: boolean;
   /** The latest, oldest first. */
   readonly writes: readonly WriteViewModel[];
   readonly merges: readonly MergeViewModel[];
@@ -159,4 +168,14 @@ export interface ViewModel {
   readonly violation:
     | { readonly atMs: Millis; readonly checker: string; readonly detail: string }
     | undefined;
+}
+
+/** Drops what the nodes said last. A pause is known from the demo's supervisor. */
+export function withNodesUnknown(viewModel: ViewModel): ViewModel {
+  const nodes = [...viewModel.nodes].map(([name, node]): [string, NodeViewModel] => [
+    name,
+    { ...node, isUnknown: true, state: node.state === "paused" ? "paused" : "down" },
+  ]);
+  const links = viewModel.links.map((link) => ({ ...link, isOpen: false }));
+  return { ...viewModel, nodes: new Map(nodes), links };
 }

@@ -4,11 +4,11 @@ import type { Cluster, NodeRun } from "@session-mesh/sim";
 import { fingerhashOf } from "../model/view-model.js";
 import type { CopyLook } from "../sources/source.js";
 
-/** The session on every node. Nodes that are down or paused are unreachable. */
+/** The session on every node. A node that is down is unreachable. */
 export function lookAt(cluster: Cluster, session: SessionId): CopyLook[] {
   return cluster.names.map((node) => {
     const run = cluster.runOn(node);
-    if (!run || run.isPaused) return { node, status: "unreachable" };
+    if (!run) return { node, status: "unreachable" };
     // Facts use the time since the start. Expiry uses the true wall time.
     const beganAtMs = run.wallMs() - run.elapsedMs() - cluster.clockOf(node).offsetMs;
     return lookOn(run, session, beganAtMs);

@@ -4,12 +4,12 @@
  */
 import type { Millis } from "@session-mesh/core";
 import type { Fact } from "../model/fact.js";
-import type { Batch, CopyLook, Action } from "../sources/source.js";
+import type { Batch, LookBack, Action } from "../sources/source.js";
 import type { DatedAction, Plan } from "./plan.js";
 
 /** From the page. */
 export type Ask =
-  /** Starts a run, and advances it to `atMs` at once. */
+  /** Starts a run, and advances it to `atMs`. If that takes long, the next frames continue. */
   | { readonly ask: "open"; readonly plan: Plan; readonly atMs: Millis }
   | { readonly ask: "act"; readonly action: Action }
   /** Advances the virtual time. */
@@ -32,5 +32,5 @@ export type Answer =
       /** Past and planned actions, if they changed. */
       readonly actions?: readonly DatedAction[];
     }
-  | { readonly answer: "look"; readonly number: number; readonly copies: readonly CopyLook[] }
+  | ({ readonly answer: "look"; readonly number: number } & LookBack)
   | { readonly answer: "suite"; readonly facts: readonly Fact[] };

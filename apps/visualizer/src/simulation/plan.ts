@@ -27,3 +27,6 @@ export interface Plan {
 
 /** The time that starting nodes need to link. A visitor's run begins no earlier. */
 export const JOINED_MS: Millis = 2_000;
+
+/** How many nodes a visitor may have. */
+export const NODES_MAX = 20;

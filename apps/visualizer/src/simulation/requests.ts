@@ -4,13 +4,13 @@
  */
 import {
   beyond,
-  diff,
   joinVectors,
   type JsonValue,
   type SessionId,
   type VersionVector,
 } from "@session-mesh/core";
 import type { NodeRun } from "@session-mesh/sim";
+import { operationsOf } from "../sources/edit.js";
 import type { PromiseChecker } from "./promise-checker.js";
 
 /** Changes the plain data of a session in place. */
@@ -20,11 +20,13 @@ const SESSION_BYTES_MAX = 1 << 20;
 
 export class Requests {
   readonly #checker: PromiseChecker | undefined;
+  readonly #refuse: (refusal: string) => void;
   /** What each session's user has seen. It stands for the version cookies. */
   readonly #seen = new Map<SessionId, VersionVector>();
 
   /** The optional checker records acknowledged writes. */
-  constructor(checker: PromiseChecker | undefined) {
+  constructor(checker: PromiseChecker | undefined, refuse: (refusal: string) => void) {
+    this.#refuse = refuse;
     this.#checker = checker;
   }
 
@@ -54,7 +56,8 @@ export class Requests {
     const read = run.input((replica) => replica.read(session));
     const draft = read.status === "found" ? read : run.input((replica) => replica.blank());
     apply(draft.value as Record<string, JsonValue>);
-    const operations = diff(draft.base, draft.value, { bytesMax: SESSION_BYTES_MAX });
+    const operations = operationsOf(draft, SESSION_BYTES_MAX);
+    if ("refusal" in operations) return this.#refuse(operations.refusal);
     const result = run.input((replica) => replica.commit(session, { operations, birth: {} }));
     if (result.status !== "committed") return;
     const { seq, rev } = result;

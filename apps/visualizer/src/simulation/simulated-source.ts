@@ -4,7 +4,7 @@ import { type DatedAction, JOINED_MS, type Plan } from "./plan.js";
 import { BUILD } from "../build.js";
 import { addressOf } from "./run-address.js";
 import type { Answer, Ask } from "./messages.js";
-import type { Batch, CopyLook, Action, Source } from "../sources/source.js";
+import type { Batch, CopyLook, Action, LookBack, Source } from "../sources/source.js";
 
 const ACTIONS: readonly Action["do"][] = [
   ...([
@@ -25,10 +25,10 @@ const ACTIONS: readonly Action["do"][] = [
 /** After a longer gap between frames, the run resumes where it stopped. */
 const FRAME_MS_MAX: Millis = 100;
 
-/** Runs `plan` from its start. The first batch has everything up to `atMs`. */
-export function simulated(plan: Plan, atMs: Millis = JOINED_MS): Source {
+/** Runs `plan` from its start. `failed` is called if the run cannot go on. */
+export function simulated(plan: Plan, atMs: Millis, failed: (reason: string) => void): Source {
   const earliestMs = plan.suite?.untilMs ?? JOINED_MS;
-  return new Simulated(plan, Math.max(earliestMs, Math.floor(atMs)));
+  return new Simulated(plan, Math.max(earliestMs, Math.floor(atMs)), failed);
 }
 
 class Simulated implements Source {
@@ -36,7 +36,8 @@ class Simulated implements Source {
   readonly actions: ReadonlySet<Action["do"]> = new Set(ACTIONS);
   readonly #plan: Plan;
   readonly #atMs: Millis;
-  readonly #looks = new Map<number, (copies: readonly CopyLook[]) => void>();
+  readonly #failed: (reason: string) => void;
+  readonly #looks = new Map<number, (looked: LookBack) => void>();
   #worker: Worker | undefined;
   #receive: (batch: Batch) => void = () => undefined;
   #pace = 1;
@@ -47,7 +48,8 @@ class Simulated implements Source {
   #isWaiting = false;
   #done: readonly DatedAction[];
 
-  constructor(plan: Plan, atMs: Millis) {
+  constructor(plan: Plan, atMs: Millis, failed: (reason: string) => void) {
+    this.#failed = failed;
     this.#plan = plan;
     this.#atMs = atMs;
     this.#done = plan.actions;
@@ -59,6 +61,7 @@ class Simulated implements Source {
       type: "module",
     });
     this.#worker.addEventListener("message", ({ data }: MessageEvent<Answer>) => this.#on(data));
+    this.#worker.addEventListener("error", ({ message }) => this.#failed(message));
     this.#isWaiting = true;
     this.#ask({ ask: "open", plan: this.#plan, atMs: this.#atMs });
     this.#next();
@@ -72,15 +75,15 @@ class Simulated implements Source {
     this.#pace = pace;
   }
 
-  look(session: string): Promise<readonly CopyLook[]> {
-    return this.#look({ session });
+  async look(session: string): Promise<readonly CopyLook[]> {
+    return (await this.#look({ session })).copies;
   }
 
-  lookBack(session: string, atMs: Millis): Promise<readonly CopyLook[]> {
+  lookBack(session: string, atMs: Millis): Promise<LookBack> {
     return this.#look({ session, atMs: Math.floor(atMs) });
   }
 
-  #look(wanted: { session: string; atMs?: Millis }): Promise<readonly CopyLook[]> {
+  #look(wanted: { session: string; atMs?: Millis }): Promise<LookBack> {
     this.#lookCount += 1;
     const number = this.#lookCount;
     this.#ask({ ask: "look", number, ...wanted });
@@ -102,7 +105,7 @@ class Simulated implements Source {
 
   #on(answer: Answer): void {
     if (answer.answer === "look") {
-      this.#looks.get(answer.number)?.(answer.copies);
+      this.#looks.get(answer.number)?.(answer);
       this.#looks.delete(answer.number);
       return;
     }

@@ -82,3 +82,23 @@ test("a seed gives the same run in the visualizer as in the test suite", () => {
   expect(facts.length).toBeGreaterThan(100);
   expect(answers).toEqual([{ answer: "suite", facts }]);
 });
+
+test("on a slow machine, a run opens and is replayed in steps that report their progress", () => {
+  const answers: Answer[] = [];
+  let costMs = 0;
+  const host = new SimulationHost(
+    (answer) => answers.push(answer),
+    () => (costMs += 2_000),
+  );
+  const action = { do: "write", node: "n1", session: "ada", patch: { user: "ada" } } as const;
+  const plan = { nodes: 2, seed: 1, actions: [{ atMs: 100, action }] };
+  host.receive({ ask: "open", plan, atMs: 400 });
+  for (let i = 0; i < 3; i++) host.receive({ ask: "frame", passMs: 0 });
+  for (let number = 0; number < 2; number++)
+    host.receive({ ask: "look", number, session: "ada", atMs: 200 });
+  const shares = answers.map((each) =>
+    each.answer === "frame" ? each.batch.openedShare : each.answer === "look" && each.replayedShare,
+  );
+  expect(shares).toEqual([0.25, 0.5, 0.75, undefined, 0.5, 1]);
+  expect(answers.at(-1)).toMatchObject({ copies: { length: 2 } });
+});

@@ -15,8 +15,8 @@ const FRAME_COST_MS_MAX: Millis = 12;
 const SLICE_MS: Millis = 4;
 
 /** The processor time for one step of a replay. The next step continues from there. */
-const LOOK_BACK_COST_MS_MAX: Millis = 1_000;
-const LOOK_BACK_SLICE_MS: Millis = 100;
+const REPLAY_COST_MS_MAX: Millis = 200;
+const REPLAY_SLICE_MS: Millis = 100;
 
 export class SimulationHost {
   readonly #say: (answer: Answer) => void;
@@ -27,6 +27,8 @@ export class SimulationHost {
   /** Virtual time that is due. A run advances in whole milliseconds. */
   #dueMs: Millis = 0;
   #toldActions = -1;
+  /** The moment at which the run is opened, until it is reached. */
+  #opensAtMs: Millis | undefined;
 
   /** `costMs` is a clock for the frame's budget. It does not affect the run. */
   constructor(say: (answer: Answer) => void, costMs: () => Millis) {
@@ -38,9 +40,9 @@ export class SimulationHost {
     if (ask.ask === "open") {
       this.#simulation = new Simulation(ask.plan);
       this.#past = undefined;
-      this.#simulation.runUntil(ask.atMs);
       this.#toldActions = -1;
-      return this.#emit(this.#simulation);
+      this.#opensAtMs = ask.atMs;
+      return this.#open(this.#simulation, ask.atMs);
     }
     if (ask.ask === "suite") {
       return this.#say({ answer: "suite", facts: factsOfSeed(ask.seed, ask.override) });
@@ -50,29 +52,42 @@ export class SimulationHost {
     if (ask.ask === "act") simulation.act(ask.action);
     else if (ask.ask === "look") {
       const { atMs = simulation.nowMs } = ask;
-      const then = atMs < simulation.nowMs ? this.#backThen(simulation, atMs) : simulation;
-      const copies = then?.look(ask.session) ?? [];
-      this.#say({ answer: "look", number: ask.number, copies });
-    } else {
+      const then = atMs < simulation.nowMs ? this.#pastOf(simulation, atMs) : simulation;
+      const replayedShare = then === simulation ? 1 : this.#replay(then, atMs);
+      if (then !== simulation) then.takeBatch();
+      const copies = replayedShare === 1 ? then.look(ask.session) : [];
+      this.#say({ answer: "look", number: ask.number, copies, replayedShare });
+    } else if (this.#opensAtMs !== undefined) this.#open(simulation, this.#opensAtMs);
+    else {
       this.#pass(simulation, ask.passMs);
       this.#emit(simulation);
     }
   }
 
-  /** Replays the run up to a moment. Undefined until the replay has reached it. */
-  #backThen({ plan, actions }: Simulation, atMs: Millis): Simulation | undefined {
+  #open(simulation: Simulation, atMs: Millis): void {
+    const share = this.#replay(simulation, atMs);
+    if (share === 1) this.#opensAtMs = undefined;
+    this.#emit(simulation, share);
+  }
+
+  /** A replay of the run that has not passed this moment. */
+  #pastOf({ plan, actions }: Simulation, atMs: Millis): Simulation {
     const known = this.#past;
     const isOnTheWay = known && known.nowMs <= atMs && known.actions.length === actions.length;
-    const past = isOnTheWay ? known : new Simulation({ ...plan, actions });
-    this.#past = past;
+    this.#past = isOnTheWay ? known : new Simulation({ ...plan, actions });
+    return this.#past;
+  }
+
+  /** Takes one step towards a moment. Returns the share of the way that is done. */
+  #replay(simulation: Simulation, atMs: Millis): number {
     const beganAtMs = this.#costMs();
-    for (let beforeMs = -1; past.nowMs < atMs && past.nowMs > beforeMs;) {
-      if (this.#costMs() - beganAtMs > LOOK_BACK_COST_MS_MAX) return undefined;
-      beforeMs = past.nowMs;
-      past.runUntil(Math.min(atMs, beforeMs + LOOK_BACK_SLICE_MS));
-      past.takeBatch();
+    for (;;) {
+      const beforeMs = simulation.nowMs;
+      simulation.runUntil(Math.min(atMs, beforeMs + REPLAY_SLICE_MS));
+      // A run that has broken a promise stands still.
+      if (simulation.nowMs >= atMs || simulation.nowMs === beforeMs) return 1;
+      if (this.#costMs() - beganAtMs > REPLAY_COST_MS_MAX) return simulation.nowMs / atMs;
     }
-    return past;
   }
 
   #pass(simulation: Simulation, passMs: Millis): void {
@@ -88,8 +103,8 @@ export class SimulationHost {
     }
   }
 
-  #emit(simulation: Simulation): void {
-    const batch = simulation.takeBatch();
+  #emit(simulation: Simulation, openedShare = 1): void {
+    const batch = { ...simulation.takeBatch(), ...(openedShare < 1 && { openedShare }) };
     const { actions } = simulation;
     const areNew = actions.length !== this.#toldActions;
     this.#toldActions = actions.length;

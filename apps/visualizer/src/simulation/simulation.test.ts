@@ -80,3 +80,21 @@ test("a URL restores the same run at the same moment", () => {
   expect(second.look("ada's cart")).toEqual(first.look("ada's cart"));
   expect(told.length).toBeGreaterThan(1_000);
 });
+
+test.each([
+  "#at=99999999999",
+  "#at=soon",
+  "?nodes=0",
+  "?nodes=100000",
+  "?suite=x",
+  "?suite=1&from=99999999999",
+  "?suite=1&override=%7B",
+  ...["%%%", "3000fly~n1", "3000kill", "3000users~1e9", "3000part~5", "3000cut~n1~n1"].map(
+    (text) => `#actions=${text}`,
+  ),
+  ...["write~n1~ada~null", "network~-5~0", "network~5~1", "clock~n1~late"].map(
+    (text) => `#actions=3000${text}`,
+  ),
+])("the address %s is refused with a reason", (address) => {
+  expect(() => planIn(new URL(address, "https://example.org"))).toThrow(/^“.+” (must be|is not)/);
+});

@@ -10,16 +10,14 @@ import {
 import type { Fact } from "../model/fact.js";
 import type { Batch, CopyLook, Action } from "../sources/source.js";
 import { lookAt } from "./copies.js";
-import type { DatedAction, Plan } from "./plan.js";
+import { type DatedAction, NODES_MAX, type Plan } from "./plan.js";
 import { Requests } from "./requests.js";
 import { SimulatedUsers } from "./simulated-users.js";
 import { SessionNames } from "./session-names.js";
 import { PromiseChecker } from "./promise-checker.js";
 import { cutBetween, healBetween, part } from "./cuts.js";
-import { NODES_MAX, slow, worldOf } from "./world.js";
-
-/** The downtime of a node in a deploy. */
-const DEPLOY_DOWN_MS: Millis = 1_500;
+import { Deploys } from "./deploys.js";
+import { slow, worldOf } from "./world.js";
 
 export class Simulation {
   readonly plan: Plan;
@@ -28,11 +26,13 @@ export class Simulation {
   readonly #cluster: Cluster;
   readonly #requests: Requests;
   readonly #users: SimulatedUsers;
+  readonly #deploys: Deploys;
   readonly #names = new SessionNames();
   /** The actions so far, from the plan and from the visitor. */
   readonly #done: DatedAction[] = [];
   readonly #ahead: DatedAction[];
   #facts: Fact[] = [];
+  #refusal: string | undefined;
   #isOver: boolean;
 
   constructor(plan: Plan) {
@@ -46,7 +46,8 @@ export class Simulation {
     // Sessions of the suite expire at different moments on different nodes,
     // so only the suite's own checkers can compare them.
     const checker = plan.suite ? undefined : new PromiseChecker(world);
-    this.#requests = new Requests(checker);
+    this.#requests = new Requests(checker, (refusal) => (this.#refusal = refusal));
+    this.#deploys = new Deploys(world, (told) => this.#facts.push({ atMs: this.nowMs, ...told }));
     this.#users = new SimulatedUsers({ ...world, names: this.#names, requests: this.#requests });
   }
 
@@ -100,7 +101,9 @@ export class Simulation {
     const facts = this.#facts;
     this.#facts = [];
     const names = this.#names.takeNews();
-    return { nowMs: this.nowMs, facts, ...(names && { names }) };
+    const refusal = this.#refusal;
+    this.#refusal = undefined;
+    return { nowMs: this.nowMs, facts, ...(names && { names }), ...(refusal && { refusal }) };
   }
 
   /** A session on every node. */
@@ -110,6 +113,7 @@ export class Simulation {
 
   #do(action: Action): void {
     const network = this.#network;
+    if ("a" in action && !(this.#cluster.has(action.a) && this.#cluster.has(action.b))) return;
     switch (action.do) {
       case "cut":
         return cutBetween(network, action.a, action.b);
@@ -135,16 +139,23 @@ export class Simulation {
     const run = cluster.runOn(action.node);
     switch (action.do) {
       case "kill":
+        if (run) this.#deploys.cancel(action.node);
         return cluster.crash(action.node);
       case "start":
         if (!run) cluster.start(action.node);
         return;
       case "pause":
-        return cluster.pause(action.node);
+        if (run && !run.isPaused) cluster.pause(action.node);
+        return;
       case "resume":
-        return cluster.resume(action.node);
+        if (!run?.isPaused) return;
+        cluster.resume(action.node);
+        // The page takes a node that goes on for one that runs.
+        if (run.isAlive && run.isDraining)
+          this.#simulator.tell({ type: "node-draining", node: action.node });
+        return;
       case "deploy":
-        return cluster.deploy(action.node, { downMs: DEPLOY_DOWN_MS });
+        return this.#deploys.ask(action.node);
       case "clock":
         cluster.clockOf(action.node).offsetMs = action.aheadMs;
         return this.#simulator.note(action.node, `its clock is ${action.aheadMs / 1_000} s ahead`);

@@ -34,8 +34,7 @@ test("after a take-over faults stop, and the healed nodes converge with the visi
     const during = simulation.takeBatch().facts;
     expect(during.filter(({ type }) => type === "path-cut" || type === "node-crashed")).toEqual([]);
     simulation.act({ do: "heal" });
-    for (const { node, status } of simulation.look("ada")) {
-      if (status !== "unreachable") continue;
+    for (const { node } of simulation.look("ada")) {
       simulation.act({ do: "resume", node });
       simulation.act({ do: "start", node });
     }

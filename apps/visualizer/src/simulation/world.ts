@@ -11,7 +11,7 @@ import {
   type StoppedRun,
   type SwarmOptions,
 } from "@session-mesh/sim";
-import type { Plan } from "./plan.js";
+import { NODES_MAX, type Plan } from "./plan.js";
 
 /** Slow enough to be seen, fast enough for an acknowledgement within its deadline. */
 const NETWORK: NetworkOptions = {
@@ -20,9 +20,6 @@ const NETWORK: NetworkOptions = {
   dialFailureRate: 0,
   bytesPerMs: 100_000,
 };
-
-/** How many nodes a visitor may have. */
-export const NODES_MAX = 20;
 
 /** Creates a cluster that records all its events. */
 export function worldOf({ nodes, seed, suite }: Plan, record: Recorder): StoppedRun {

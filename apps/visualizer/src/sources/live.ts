@@ -65,6 +65,8 @@ class Live implements Source {
   readonly #deploys = new DeployLog();
   /** The nodes that the demo's supervisor has told to stop, until they have exited. */
   readonly #stopping = new Set<string>();
+  /** The addresses in the page's own address at which a node has answered. */
+  readonly #answered = new Set<string>();
   #health = healthOf([], 0);
   #demo: DemoProgress | undefined;
   #marks: readonly Mark[] = [];
@@ -142,6 +144,7 @@ class Live implements Source {
   }
 
   #met(node: WatchedNode, { writer, members }: NodeStatus): boolean {
+    if (this.#address.admins.includes(node.admin)) this.#answered.add(node.admin);
     if (this.#isFollowed(writer, node)) return false;
     this.#followAll(members);
     void this.#askMembers();
@@ -225,6 +228,11 @@ class Live implements Source {
       Date.now(),
       before,
     );
+    for (const { name: node, isUnlisted } of this.#health.members) {
+      const isNews = isUnlisted && !before.members.some((it) => it.name === node && it.isUnlisted);
+      // No node will report it, so it would be drawn as it was last seen.
+      if (isNews) this.#emit({ type: "node-ended", node });
+    }
     const verdict = this.#verdict();
     const marks = this.#incidents.update(
       this.#health,
@@ -304,6 +312,7 @@ class Live implements Source {
         live: {
           health: this.#health,
           verdict: this.#verdict(),
+          unanswered: this.#address.admins.filter((admin) => !this.#answered.has(admin)),
           marks: this.#marks,
           deploys: this.#deploys,
           demo: this.#demo,

@@ -47,10 +47,16 @@ export interface Batch {
     readonly health: Health;
     /** `none` over WebRTC, which carries no verdict; undefined while it is unknown. */
     readonly verdict: Verdict | "none" | undefined;
+    /** The admin servers that the page's address names, and that have never answered. */
+    readonly unanswered: readonly string[];
     readonly marks: readonly Mark[];
     readonly deploys: DeployLog;
     readonly demo: DemoProgress | undefined;
   };
+  /** The share of a shared run that has been replayed, until its moment is reached. */
+  readonly openedShare?: number;
+  /** Why a change of the visitor was not made. */
+  readonly refusal?: string | undefined;
   /** The moment at which to start showing a finished run. Default: the present. */
   readonly showFromMs?: Millis;
   /** Readable names for the hashes of sessions and paths, if known. */
@@ -73,12 +79,23 @@ export interface CopyLook {
     | "hidden"
     | "unseen"
     | "unknown";
+  /** Its node is paused, so the copy cannot change. */
+  readonly isPaused?: boolean;
+  /** For `unseen`: how far the replay has come that will bring the values, from 0 to 1. */
+  readonly replayedShare?: number;
   readonly value?: JsonValue;
   readonly expiresAtMs?: Millis;
   /** The fingerprint of the copy, if the source knows it. */
   readonly fingerprint?: string;
   /** Writer and count of commits, flat. */
   readonly revisions?: readonly number[];
+}
+
+export interface LookBack {
+  /** From 0 to 1. */
+  readonly replayedShare: number;
+  /** Empty until the replay has reached the moment. */
+  readonly copies: readonly CopyLook[];
 }
 
 export interface Source {
@@ -96,8 +113,8 @@ export interface Source {
   look(session: string): Promise<readonly CopyLook[]>;
   /** Finds sessions on every node, where the source can. */
   search?(query: Query): Promise<Found>;
-  /** Like `look` for a past moment, if the source can replay. Empty if that takes too long. */
-  lookBack?(session: string, atMs: Millis): Promise<readonly CopyLook[]>;
+  /** Like `look` for a past moment, if the source can replay. Each call continues the replay. */
+  lookBack?(session: string, atMs: Millis): Promise<LookBack>;
   /** A link to this moment of the run, if the source supports links. */
   readonly address: (atMs: Millis) => string | undefined;
   stop(): void;

@@ -27,7 +27,7 @@ const hasCart = (fields: Fields | undefined, count: number): boolean =>
 
 const carriesOn = (node: string, count: number) => (moment: Moment) =>
   moment.session?.writes.at(-1)?.node === node && hasCart(fieldsOn(moment, node), count)
-    ? `Ada carries on at ${node}, with all ${count} items in her cart.`
+    ? `Ada carries on at ${node}, with ${count === 2 ? "both" : `all ${count}`} items in her cart.`
     : undefined;
 
 function afterDeploy(moment: Moment): string | undefined {

@@ -77,6 +77,22 @@ describe.skipIf(!hasChromium)("the lesson", { timeout: TIMEOUT_MS }, () => {
     expect(await page.evaluate("document.activeElement.textContent")).toBe("Next");
   });
 
+  test.each(["tomcat", "code", "break", "summary"])(
+    "an arrow key keeps the focus after any Tab in the step %s",
+    async (step) => {
+      const page = await open(`?lesson=${step}`);
+      const stops = page.locator("main :is(a, button)");
+      await page.locator(`[data-step="${step}"]`).waitFor();
+      for (let at = 0; at < (await stops.count()); at++) {
+        await stops.nth(at).press("ArrowLeft");
+        await page.locator(`[data-step="${step}"]`).waitFor({ state: "detached" });
+        expect(await page.evaluate("document.activeElement.tagName")).not.toBe("BODY");
+        await page.keyboard.press("ArrowRight");
+        await page.locator(`[data-step="${step}"]`).waitFor();
+      }
+    },
+  );
+
   test("a visitor repeats and drops messages by keyboard, and shares the result", async () => {
     const page = await open("?lesson=break", {
       permissions: ["clipboard-read", "clipboard-write"],

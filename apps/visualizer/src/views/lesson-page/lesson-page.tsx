@@ -28,8 +28,8 @@ export function LessonPage({ leave }: { readonly leave: () => void }): preact.JS
     const next = { step: id, moves: movesByStep.get(id) ?? "" };
     window.history.pushState(null, "", addressOfLesson(next));
     setAddress(next);
-    // The picture is about to be replaced, and the focus would be lost with it.
-    if (document.activeElement?.closest(".stage")) forward.current?.focus();
+    // The picture and the links are about to be replaced, and the focus would be lost with them.
+    if (document.activeElement?.closest(".stage, .caption")) forward.current?.focus();
     window.scrollTo(0, 0);
   };
   const setMoves = (moves: readonly string[]): void => {

@@ -1,6 +1,6 @@
 /** Whether the copies of a live cluster's sessions agree, in words. */
 import type { Millis } from "@session-mesh/core";
-import type { Health } from "../../model/health.js";
+import { type Health, isAnswered } from "../../model/health.js";
 import {
   heldSessions,
   isCopyKnown,
@@ -10,7 +10,7 @@ import {
   type ViewModel,
 } from "../../model/view-model.js";
 import { sidesOf } from "../parts/chapter.js";
-import { isAnswered, type LiveAnswer } from "./live-sentence.js";
+import type { LiveAnswer } from "./live-sentence.js";
 
 /** On a busy site some write is always on its way. A real difference outlasts a few comparisons. */
 const LASTING_MS: Millis = 3_000;
@@ -40,8 +40,14 @@ export function agreementOf(viewModel: ViewModel, health: Pick<Health, "members"
   const moving = divergedCount > 0 ? ` Writes to ${divergedCount} more are on their way.` : "";
   const agreeing = `${namesOf(heard)} hold equal copies of ${which}.${moving}`;
   const isLasting = nowMs - divergedSinceMs >= LASTING_MS;
-  if (unheard.length > 0) {
-    const unknown = `The copies on ${namesOf(unheard)} are unknown.`;
+  // A member that the others have forgotten may have the only copy of a session on its disk.
+  const unlisted = health.members.filter(({ isUnlisted }) => isUnlisted);
+  const missing = [
+    ...unheard,
+    ...unlisted.filter(({ name }) => !unheard.some((it) => it.name === name)),
+  ];
+  if (missing.length > 0) {
+    const unknown = `The copies on ${namesOf(missing)} are unknown.`;
     if (heard.length > 1 && equal > 0 && !isLasting) {
       return { mood: "unknown", sentence: `${unknown} The others agree: ${agreeing}` };
     }
@@ -68,6 +74,6 @@ function sessionsText(count: number): string {
   return count === 1 ? "1 session" : `${count} sessions`;
 }
 
-function namesOf(nodes: readonly NodeViewModel[]): string {
+function namesOf(nodes: readonly Pick<NodeViewModel, "name">[]): string {
   return nodes.length > 2 ? `${nodes.length} nodes` : nodes.map(({ name }) => name).join(" and ");
 }

@@ -42,7 +42,7 @@ export function LivePage(properties: {
         <span class="mood" aria-hidden="true">
           {SIGNS[mood]}
         </span>
-        <p class="sentence" aria-live="polite">
+        <p class="sentence" tabIndex={-1} aria-live="polite">
           <span>{withCode(sentence)}</span>
         </p>
         <HealButton player={player} />

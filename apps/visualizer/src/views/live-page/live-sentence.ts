@@ -5,6 +5,7 @@ import {
   cutsText,
   type Health,
   isAboutToDrain,
+  isAnswered,
   type Member,
   sidesText,
 } from "../../model/health.js";
@@ -24,9 +25,9 @@ export interface LiveAnswer {
   readonly sentence: string;
 }
 
-/** The verdict of `status`, unless the page sees both sides of a partition, which no node can. */
+/** The verdict of `status`, unless the page knows more: both sides of a partition, or an earlier member. */
 export function liveAnswer(
-  { health, verdict }: NonNullable<Batch["live"]>,
+  { health, verdict, unanswered }: NonNullable<Batch["live"]>,
   moment: Moment,
   isPast: boolean,
 ): LiveAnswer {
@@ -36,6 +37,13 @@ export function liveAnswer(
   if (verdict === "none") {
     const mood = alarmsOf(health).length > 0 ? "unwell" : "unknown";
     return { mood, sentence: ownSentence(health, moment) };
+  }
+  const unlisted = health.members.filter(({ isUnlisted }) => isUnlisted).map(({ name }) => name);
+  if (verdict.isWell ? health.members.some(({ state }) => state === "down") : unlisted.length > 0) {
+    const sentence = verdict.isWell
+      ? ownSentence(health, moment)
+      : `Out of reach: ${unlisted.join(", ")}. ${verdict.headline}`;
+    return { mood: "unwell", sentence };
   }
   const hasEnded = verdict.applications.some(({ state }) => state === "failed" || state === "gone");
   const up = [...moment.nodes.values()].filter(({ state }) => state !== "down");
@@ -47,8 +55,14 @@ export function liveAnswer(
   }
   const isChanging = isOutdated || health.connecting.size > 0;
   if (verdict.isWell && !hasEnded && isChanging) {
-    const isDown = health.members.some(({ state }) => state === "down");
-    return { mood: isDown ? "unwell" : "notice", sentence: ownSentence(health, moment) };
+    return { mood: "notice", sentence: ownSentence(health, moment) };
+  }
+  // Otherwise, a silent address may be that of a member that only its peers reach.
+  const readsAll = health.members.every(({ status }) => status);
+  if (verdict.isWell && !hasEnded && readsAll && unanswered.length > 0) {
+    const names = health.members.map(({ name }) => name).join(", ");
+    const sentence = `No node answers at ${unanswered.join(", ")}, so a machine may be missing. Running: ${names}.`;
+    return { mood: "unknown", sentence };
   }
   const left = verdict.isWell ? justLeft(health, moment) : [];
   const sentence = [verdict.headline, ...left.map(({ name }) => `${name} has shut down.`)].join(
@@ -56,11 +70,6 @@ export function liveAnswer(
   );
   const calm = verdict.hasWarning ? "notice" : "well";
   return { mood: verdict.isWell && !hasEnded ? calm : "unwell", sentence };
-}
-
-/** Whether any node answers the page. */
-export function isAnswered({ members }: Pick<Health, "members">): boolean {
-  return members.some(({ status }) => status);
 }
 
 function justLeft({ members }: Health, { nowMs }: Moment): Member[] {

@@ -1,10 +1,17 @@
 /** The alarms and the member table of a live cluster. */
 import type { Millis } from "@session-mesh/core";
-import { alarmsOf } from "../../model/alarms.js";
-import { type Health, isAboutToDrain, type Member, type Verdict } from "../../model/health.js";
+import { alarmsOf, downAlarm } from "../../model/alarms.js";
+import {
+  type Health,
+  isAboutToDrain,
+  isAnswered,
+  type Member,
+  type Verdict,
+} from "../../model/health.js";
 import type { Batch } from "../../sources/source.js";
 import "../../style/live.css";
 import { durationText, secondsOf } from "../parts/time.js";
+import { CANNOT_TELL } from "../parts/cannot-tell.js";
 import { causesFirst, joinAlike } from "./alarm-lines.js";
 
 /** The order of `session-mesh status`, which vite.config.ts takes from the library. */
@@ -81,9 +88,13 @@ export function Members(properties: {
 
 function contentOf(health: Health, verdict: Verdict | "none" | undefined) {
   // If no node answers, the fault may be the page's own: its tunnel, or its token.
-  if (verdict === undefined || !health.members.some(({ status }) => status)) {
+  if (verdict === undefined || !isAnswered(health)) {
     const rows = health.members.map(({ name }) => [name, "unknown"]);
-    return { problems: [], table: [COLUMNS.slice(0, 2), ...rows], source: "" };
+    return {
+      problems: [],
+      table: [COLUMNS.slice(0, 2), ...rows],
+      source: isAnswered(health) ? "" : CANNOT_TELL,
+    };
   }
   const alarms = causesFirst(alarmsOf(health), __PROBLEM_IDS__);
   if (verdict === "none") {
@@ -91,12 +102,17 @@ function contentOf(health: Health, verdict: Verdict | "none" | undefined) {
     const source = `Oldest undelivered write: ${oldestText(health)}`;
     return { problems: alarms, table: [COLUMNS, ...rows], source };
   }
+  const unlisted = health.members.filter(
+    ({ name, isUnlisted }) => isUnlisted && !verdict.table.some(([node]) => node === name),
+  );
   // The node takes those behind a partition for dead.
-  const problems = health.sides.length > 1 ? alarms : verdict.problems;
+  const problems =
+    health.sides.length > 1 ? alarms : [...unlisted.map(downAlarm), ...verdict.problems];
   const stopping = health.members.filter(isAboutToDrain).map(({ name }) => name);
   const table = verdict.table.map((row) =>
     stopping.includes(row[0] ?? "") ? row.with(COLUMNS.indexOf("STATE"), "stopping") : row,
   );
+  table.push(...unlisted.map((member) => [member.name, stateText(member)]));
   return { problems, table, source: `as ${verdict.node} saw them a moment ago` };
 }
 

@@ -48,15 +48,27 @@ export function isBetween({ a, b }: LinkViewModel, one: string, other: string): 
   return (a === one && b === other) || (a === other && b === one);
 }
 
-/** Groups of running nodes that reach one another, directly or not. */
+/**
+ * Groups of nodes that are up and reach one another, directly or not. A paused node passes nothing
+ * on: it belongs to one side that reaches it, and never joins two.
+ */
 export function sidesOf({ nodes, links }: ViewModel): string[][] {
   const sides = new Map<string, string[]>();
   for (const { name, state } of nodes.values()) if (state !== "down") sides.set(name, [name]);
-  for (const link of links) {
-    const [a, b] = [sides.get(link.a), sides.get(link.b)];
-    if (isCutLink(link) || !a || !b || a === b) continue;
-    a.push(...b);
-    for (const name of b) sides.set(name, a);
-  }
+  const isPaused = (name: string): boolean => nodes.get(name)?.state === "paused";
+  const join = (mayJoin: (a: string[], b: string[], link: LinkViewModel) => boolean): void => {
+    for (const link of links) {
+      const [a, b] = [sides.get(link.a), sides.get(link.b)];
+      if (isCutLink(link) || !a || !b || a === b || !mayJoin(a, b, link)) continue;
+      a.push(...b);
+      for (const name of b) sides.set(name, a);
+    }
+  };
+  join((_a, _b, { a, b }) => !isPaused(a) && !isPaused(b));
+  join(
+    (a, b, link) =>
+      isPaused(link.a) !== isPaused(link.b) && [a, b].some((side) => side.every(isPaused)),
+  );
+  join((a, b) => [...a, ...b].every(isPaused));
   return [...new Set(sides.values())];
 }

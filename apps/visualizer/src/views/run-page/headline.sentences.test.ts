@@ -4,74 +4,18 @@ import { FIRST_VISIT, type Idea } from "../../first-visit.js";
 import { requestOf, SETTLED_MS } from "../../model/request.js";
 import type { DatedAction } from "../../simulation/plan.js";
 import { addressOf, planIn } from "../../simulation/run-address.js";
-import type { Fields, Moment } from "../../sources/moment.js";
+import type { Fields } from "../../sources/moment.js";
 import type { Action } from "../../sources/source.js";
 import { STORIES } from "../../stories/stories.js";
 import { planOf, type Story } from "../../stories/story.js";
-import { verdictOn } from "../panels/session/verdict.js";
-import { chapterOf } from "../parts/chapter.js";
-import { doCopiesAgree, guidance } from "./guidance.js";
+import { fateText } from "../panels/session/fate.js";
+import { expectTrue, headlineOf, NODES, visitAtRandom } from "./claims.suite.js";
+import { doCopiesAgree } from "./guidance.js";
 import { outcomeForUser } from "./outcome.js";
 import { storyText } from "./state.js";
 import { Visit } from "./visit.suite.js";
 
-const NODES = ["n1", "n2", "n3", "n4"];
 const READ_CHARACTERS_PER_S = 32;
-
-type Table = Record<string, Fields>;
-type Claim = (table: Table, words: string[], up: string[], running: string[]) => unknown;
-
-const namesIn = (text = ""): string[] => text.match(/n\d/g) ?? [];
-const having = (table: Table, isMet: (fields: Fields) => unknown): string[] =>
-  Object.keys(table).filter((node) => isMet(table[node]!));
-const versionsOn = (table: Table, nodes: string[]): number =>
-  new Set(nodes.map((node) => JSON.stringify(table[node]))).size;
-const hasLamp = (fields?: Fields): boolean => String(fields?.["orders"]) === "lamp";
-const itemsOf = (fields?: Fields): number =>
-  (fields?.["cart"] as unknown[] | undefined)?.length ?? 0;
-const isEverywhere = (table: Table, up: string[], isMet: (fields: Fields) => unknown): boolean =>
-  up.length > 0 && having(table, isMet).length === up.length;
-
-/** What the table must show while the page says these words. */
-const CLAIMS: readonly [RegExp, Claim][] = [
-  [/copies are equal|same everywhere/, (t, _, up) => versionsOn(t, up) === 1],
-  [/same on the nodes/, (t, _, __, running) => versionsOn(t, running) === 1],
-  [/The (\d) copies are equal/, (t, [count]) => Object.keys(t).length === Number(count)],
-  [/All nodes are down/, (_, __, up) => up.length === 0],
-  [/No running node has the session|The logout holds/, (t) => Object.keys(t).length === 0],
-  [/Only (n\d) has the session/, (t, [node]) => Object.keys(t).join() === node],
-  [/session is not on (.*?), and no/, (t, [on]) => namesIn(on).every((node) => !t[node])],
-  [
-    /each side keeps working|Change the session on/,
-    (t, _, up) => up.length > 1 && Object.keys(t).length > 0,
-  ],
-  [/That is the last copy/, (t) => Object.keys(t).length === 1],
-  [/(n\d) has crashed/, (_, [node], up) => !up.includes(node!)],
-  [/logged in: (n\d) has the session/, (t, [node]) => t[node!]?.["user"]],
-  [/(n\d) [a-z ]+, and has every session/, (t, [node], up) => t[node!] && versionsOn(t, up) === 1],
-  [/carries on at (n\d), with all (\d)/, (t, [node, n]) => itemsOf(t[node!]) === Number(n)],
-  [/new n1 started empty, and has received/, (t) => t["n1"]],
-  [/has been replaced/, (t) => isEverywhere(t, NODES, (fields) => itemsOf(fields) === 5)],
-  [/It is on (.*?)(?:, but|\.)/, (t, [on]) => having(t, hasLamp).join() === namesIn(on).join()],
-  [/not yet on (.*)/, (t, [on]) => namesIn(on).every((node) => !hasLamp(t[node]))],
-  [/goes to n3\. .*sees her order/, (t) => hasLamp(t["n3"])],
-  [/have sent it her session/, (t) => hasLamp(t["n1"])],
-  [/light theme stays/, (t, _, up) => isEverywhere(t, up, ({ theme }) => theme === "light")],
-  [/the complete object/, (t, _, up) => isEverywhere(t, up, (f) => Object(f["delivery"]).street)],
-];
-
-function expectTrue(said: string, visit: Visit, { viewModel }: Moment): void {
-  const up = [...viewModel.nodes.values()].flatMap(({ name, state }) =>
-    state === "down" ? [] : name,
-  );
-  const running = up.filter((name) => viewModel.nodes.get(name)?.state !== "paused");
-  for (const [pattern, holds] of CLAIMS) {
-    const match = pattern.exec(said);
-    if (!match || holds(visit.table, match.slice(1), up, running)) continue;
-    expect.fail(`At ${viewModel.nowMs} ms, "${said}" stands beside ${JSON.stringify(visit.table)}`);
-  }
-  expect(said).not.toMatch(/undefined|NaN/);
-}
 
 const at = (atMs: number, ...actions: Action[]): DatedAction[] =>
   actions.map((action) => ({ atMs, action }));
@@ -96,7 +40,7 @@ function watch(story: Story, interference: readonly DatedAction[] = []): Map<str
   for (let atMs = 2_000; atMs < story.endsAtMs; atMs += 50) {
     const moment = visit.at(atMs);
     const said = storyText(story, moment, visit.done);
-    expectTrue(`${said} / ${verdictOn(moment)}`, visit, moment);
+    expectTrue(said, visit, moment);
     stood.set(said, (stood.get(said) ?? 0) + 50);
   }
   return stood;
@@ -104,7 +48,7 @@ function watch(story: Story, interference: readonly DatedAction[] = []): Map<str
 
 const RESULTS: Record<string, RegExp[]> = {
   deploy: [
-    /at n2, with all 2/,
+    /at n2, with both items/,
     /has received every/,
     /at n3, with all 5/,
     /holds all \d\d sessions/,
@@ -145,13 +89,8 @@ function play(idea: Idea, untilMs: number, ...actions: DatedAction[][]): string[
   const all: string[] = [];
   for (let atMs = 3_000; atMs <= untilMs; atMs += 20) {
     const moment = visit.at(atMs);
-    const { done } = visit;
-    const chapter = chapterOf(moment.viewModel, moment.session);
-    const requests = done.filter(({ action }) => "session" in action);
-    const said =
-      outcomeForUser(moment, done, idea) ??
-      guidance(moment, { chapter, nodes: NODES, requests, idea });
-    expectTrue(`${said} / ${verdictOn(moment)}`, visit, moment);
+    const said = headlineOf(visit, moment, idea);
+    expectTrue(said, visit, moment);
     if (said !== all.at(-1)) all.push(said);
   }
   return all;
@@ -262,9 +201,17 @@ test("a side without a copy is not said to work, or offered for a change", () =>
   expect(play("cut", 5_000, logout, CUT).at(-1)).toMatch(/No running node has the session/);
 });
 
-test("the headline says that the only node between two others is paused", () => {
+test("the headline says that a paused node connects no others", () => {
   const pause = at(4_500, { do: "pause", node: "n4" });
-  expect(play("cut", 5_000, CUT.slice(0, 2), pause).at(-1)).toMatch(/^n4 is paused\. The link/);
+  expect(play("cut", 5_000, CUT.slice(0, 2), pause).at(-1)).toMatch(
+    /^n4 is paused\. n1 and n2 are cut off/,
+  );
+});
+
+test("a paused node that is cut off keeps its copy, and is not offered for a change", () => {
+  expect(play("cut", 5_000, at(3_500, { do: "pause", node: "n1" }), CUT).at(-1)).toBe(
+    "n1 is paused. No running node reaches n1. The 4 copies are equal.",
+  );
 });
 
 test("a user who logged in after all sessions were lost is not said to be still logged in", () => {
@@ -298,25 +245,58 @@ test("on the slowest network, a request that was answered no longer waits", () =
   expect(request?.answer?.waitedMs).toBeGreaterThan(SETTLED_MS);
 });
 
-test.each([1, 2, 3, 4, 5, 6])(
-  "no sentence is false for a visitor who acts at random (%i)",
-  (seed) => {
-    let state = seed;
-    const pick = <T>(all: readonly T[]): T =>
-      all[(state = (state * 48_271) % 2_147_483_647) % all.length]!;
-    const actions = Array.from({ length: 24 }, (_, step) => {
-      const node = pick(NODES);
-      const choices: Action[][] = [
-        cutOff(node),
-        [{ do: "heal" }],
-        [kill(node)],
-        [{ do: "start", node }],
-        [{ do: "deploy", node }],
-        [set(node, { city: `city ${step}` })],
-        [add(node, `item ${step}`)],
-      ];
-      return at(4_000 + step * 900, ...pick(choices));
-    });
-    expect(play("crash", 28_000, ...actions).length).toBeGreaterThan(3);
-  },
-);
+test.each([1, 2, 3])("no sentence is false for a visitor who acts at random (%i)", (seed) => {
+  expect(visitAtRandom(seed).size).toBeGreaterThan(5);
+});
+
+test("deploys in quick succession run one after another, and lose no session", () => {
+  const deploys = NODES.map((node, index) => at(4_000 + index * 100, { do: "deploy", node }));
+  const said = play("deploy", 20_000, ...deploys);
+  expect(said.join("\n")).toContain("The deploy of n2, n3 and n4 waits until n1 is ready.");
+  expect(said.at(-1)).toMatch(/^n4 runs the new version, and has every session/);
+});
+
+test("a deploy waits only while no ready server is in reach, or until its node is killed", () => {
+  const deploy = at(5_000, { do: "deploy", node: "n1" });
+  expect(play("deploy", 9_000, CUT, deploy).at(-1)).toMatch(/waits until another server is ready/);
+  const startsOf = (...actions: DatedAction[][]) =>
+    visitWith(...actions)
+      .at(25_000)
+      .viewModel.nodes.get("n1")?.writers.length;
+  expect(startsOf(CUT, deploy, HEAL)).toBe(2);
+  expect(
+    startsOf(
+      at(4_000, kill("n2"), { do: "pause", node: "n3" }),
+      deploy,
+      at(6_000, { do: "resume", node: "n3" }),
+    ),
+  ).toBe(2);
+  expect(startsOf(at(4_000, { do: "deploy", node: "n2" }, kill("n2")), deploy)).toBe(2);
+  expect(startsOf(CUT, deploy, at(6_000, kill("n1"), { do: "start", node: "n1" }), HEAL)).toBe(2);
+});
+
+test("the headline keeps saying what has become of a session that ended or was lost", () => {
+  const logout = at(4_000, { do: "log-out", node: "n1", session: "ada" });
+  expect(play("crash", 20_000, logout).at(-1)).toMatch(/its user has logged out/);
+  const loss = at(4_000, ...NODES.map(kill), { do: "start", node: "n1" });
+  expect(play("crash", 20_000, loss).at(-1)).toMatch(/every node that had it has stopped/);
+  const visit = visitWith(loss, at(12_000, set("n1", { user: "Bob" })));
+  expect(fateText(visit.at(14_000))).toMatch(/a later request has created it anew/);
+});
+
+test("a node has no link to itself after a logout", () => {
+  const { viewModel } = visitWith(at(4_000, { do: "log-out", node: "n1", session: "ada" })).at(
+    5_000,
+  );
+  expect(viewModel.links.filter(({ a, b }) => a === b)).toEqual([]);
+});
+
+test("a value that no session can hold is refused, and the run goes on", () => {
+  const visit = visitWith(
+    at(4_000, set("n1", { city: "x".repeat(2 ** 20) })),
+    at(5_000, add("n1", "tea")),
+  );
+  visit.at(6_000);
+  expect(visit.refusal).toMatch(/refused: a session holds at most/);
+  expect(visit.table["n2"]).toMatchObject({ city: "Paris", cart: ["coffee", "tea"] });
+});

@@ -6,6 +6,7 @@ import { type Chapter } from "../parts/chapter.js";
 import { HealButton } from "../parts/heal-button.js";
 import { guidance } from "./guidance.js";
 import { useCopies } from "../panels/session/copies.js";
+import { endText } from "../panels/session/fate.js";
 import { clusterText, storyText } from "./state.js";
 import { useNextStep } from "./next-step.js";
 import { outcomeForUser } from "./outcome.js";
@@ -30,6 +31,7 @@ export function Headline(properties: Properties): preact.JSX.Element {
   return (
     <div class="headline" data-tells={source.kind === "simulated"}>
       <p class="sentence" tabIndex={-1} aria-live="polite">
+        {player.isJustForked && "This run is now your own. "}
         {sentenceOf(properties, moment)}
       </p>
       {children}
@@ -59,15 +61,19 @@ function sentenceOf({ player, chapter, selection, idea }: Properties, moment: Mo
   // In a room, this page knows only its own requests.
   const requests = source.ownNode ? undefined : player.requestsTo(selection.id);
   return (
-    wordsForTab(player, chapter) ??
+    wordsForTab(player, chapter, moment) ??
     outcomeForUser(moment, done, idea) ??
     guidance(moment, { chapter, nodes: selection.nodes, requests, idea })
   );
 }
 
 /** The headline for a room, where this page is a node. */
-function wordsForTab({ source, viewModel }: Player, chapter: Chapter): string | undefined {
-  if (source.ownNode === undefined) return undefined;
+function wordsForTab(
+  { source, viewModel }: Player,
+  chapter: Chapter,
+  moment: Moment,
+): string | undefined {
+  if (source.ownNode === undefined || endText(moment)) return undefined;
   if (viewModel.nodes.size === 1) return "Open this page in another tab: each tab is a node.";
   return chapter === "whole"
     ? "Each tab is a node. Mute this one, and change the session on both sides."

@@ -13,6 +13,7 @@ import {
 } from "../../sources/moment.js";
 import type { Action } from "../../sources/source.js";
 import { isCutLink } from "../parts/chapter.js";
+import { waitingText } from "./state.js";
 
 /** The latest of these is what the headline speaks of. */
 const EVENTS = new Set<Action["do"]>(["kill", "deploy", "start", "cut", "part", "heal", "log-out"]);
@@ -49,6 +50,8 @@ export function outcomeForUser(
   const { node } = action;
   const { state, startedAtMs = 0 } = viewModel.nodes.get(node) ?? {};
   const stays = `${user} is still logged in: ${server} has the session${withCart(cart)}.`;
+  const waiting = waitingText(viewModel);
+  if (waiting) return `${waiting}${stays}`;
   if (action.do === "kill") {
     const last = holdersOf(moment).length === 1 ? " That is the last copy." : "";
     return state === "down" ? `${node} has crashed. ${stays}${last}` : stays;

@@ -5,9 +5,11 @@ import type { DatedAction, Plan } from "../../simulation/plan.js";
 import { Simulation } from "../../simulation/simulation.js";
 import { attributesOf } from "../../sources/changes.js";
 import type { Fields, Moment } from "../../sources/moment.js";
+import type { Action } from "../../sources/source.js";
 
 export class Visit {
   readonly facts: Fact[] = [];
+  refusal: string | undefined;
   readonly #simulation: Simulation;
   readonly #painter = new Painter();
   readonly #name: string;
@@ -21,13 +23,24 @@ export class Visit {
 
   at(atMs: number): Moment {
     this.#simulation.runUntil(atMs);
-    const { facts, names = {} } = this.#simulation.takeBatch();
+    const { facts, names = {}, refusal } = this.#simulation.takeBatch();
+    this.refusal ??= refusal;
     this.#id ||= Object.keys(names).find((id) => names[id] === this.#name) ?? "";
     this.facts.push(...facts);
     this.#painter.apply(facts);
-    const viewModel = this.#painter.paint(atMs);
+    const viewModel = this.#painter.paint(atMs, (id) => id === this.#id);
     const copies = this.#id ? this.#simulation.look(this.#id) : [];
     return { viewModel, session: viewModel.sessions.get(this.#id), copies };
+  }
+
+  act(action: Action): void {
+    this.#simulation.act(action);
+  }
+
+  /** The nodes that have a process, straight from the simulator. */
+  get up(): string[] {
+    const copies = this.#simulation.look(this.#id || this.#name);
+    return copies.flatMap(({ node, status }) => (status === "unreachable" ? [] : node));
   }
 
   get done(): DatedAction[] {

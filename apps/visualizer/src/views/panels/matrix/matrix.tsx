@@ -11,6 +11,7 @@ import {
   type SessionViewModel,
 } from "../../../model/view-model.js";
 import type { Player } from "../../../player.js";
+import { CANNOT_TELL } from "../../parts/cannot-tell.js";
 import { Canvas, type Paper } from "../../parts/canvas.js";
 import { copyColours } from "../../parts/colours.js";
 import { shortName } from "../../parts/short-name.js";
@@ -48,7 +49,7 @@ export function Matrix({ player, session, open }: Properties): preact.JSX.Elemen
       <header>
         <h2 id="matrix-title">Sessions</h2>
         <p class="quiet" aria-live="polite">
-          {pointed ? player.nameOf(pointed) : summaryOf(player.viewModel)}
+          {pointed ? player.nameOf(pointed) : summaryOf(player)}
         </p>
         <label class="switch">
           <input
@@ -108,7 +109,8 @@ function Legend({ player, hasHead }: { readonly player: Player; readonly hasHead
   );
 }
 
-function summaryOf(viewModel: ViewModel): string {
+function summaryOf({ viewModel, isBlind }: Player): string {
+  if (isBlind) return CANNOT_TELL;
   const { nodes } = viewModel;
   const held = heldSessions(viewModel);
   const divergedCount = held.filter(({ isDiverged }) => isDiverged).length;

@@ -1,6 +1,7 @@
 /** The mesh and the controls for the whole cluster. */
 import { isInTransit, isUnheard } from "../../../model/view-model.js";
 import type { Player } from "../../../player.js";
+import { CANNOT_TELL } from "../../parts/cannot-tell.js";
 import { colouredSides } from "../../parts/colours.js";
 import { isApart } from "../../parts/chapter.js";
 import { Mesh, type Path } from "./mesh.js";
@@ -42,9 +43,11 @@ export function MeshPanel(properties: Properties): preact.JSX.Element {
       <header>
         <h2 id="mesh-title">Mesh</h2>
         <p class="quiet">
-          {running === viewModel.nodes.size
-            ? `${running} ${running === 1 ? "node" : "nodes"}`
-            : `${running} of ${viewModel.nodes.size} nodes ${source.kind === "live" ? "in reach" : "run"}`}
+          {player.isBlind
+            ? CANNOT_TELL
+            : running === viewModel.nodes.size
+              ? `${running} ${running === 1 ? "node" : "nodes"}`
+              : `${running} of ${viewModel.nodes.size} nodes ${source.kind === "live" ? "in reach" : "run"}`}
         </p>
         {player.canBeTakenOver && (
           <button
@@ -63,7 +66,7 @@ export function MeshPanel(properties: Properties): preact.JSX.Element {
         {source.ownNode && <MuteButton player={player} node={source.ownNode} />}
       </header>
       {mesh}
-      <Legend player={player} />
+      {!player.isBlind && <Legend player={player} />}
       {KEY}
       <Network player={player} />
     </section>

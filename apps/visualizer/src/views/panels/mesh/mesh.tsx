@@ -159,6 +159,7 @@ function NodeButton(properties: {
       class="node"
       title={node.name}
       data-state={node.state}
+      data-unknown={node.isUnknown}
       data-transit={isInTransit(node)}
       data-holds={colour !== undefined}
       data-broken={node.name === brokenIn(player.viewModel)}
@@ -180,7 +181,9 @@ function NodeButton(properties: {
 }
 
 function stateOf(node: NodeViewModel, player: Player): string {
+  if (node.isUnknown && node.state === "down") return "unknown";
   if (node.state === "draining") return "stopping";
+  if (node.state === "running" && node.deployWaitsFor) return "waits to deploy";
   if (isInTransit(node)) return "starting";
   if (node.state === "running") return unreachedBy(node, player) ?? "running";
   // Only a simulation knows that a silent node does not run.

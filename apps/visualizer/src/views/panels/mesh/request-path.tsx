@@ -1,10 +1,10 @@
 /** A user's latest request: its path over the mesh's drawing, its steps in words, and the next one. */
 import { useMemo } from "preact/hooks";
 import type { Idea } from "../../../first-visit.js";
-import type { SessionViewModel } from "../../../model/view-model.js";
+import { isInTransit, type SessionViewModel } from "../../../model/view-model.js";
 import { ANSWERED_MS, type Request, requestOf } from "../../../model/request.js";
 import type { Player } from "../../../player.js";
-import { hasEndedSince } from "../../../sources/moment.js";
+import { hasEndedSince, holdersOf } from "../../../sources/moment.js";
 import type { Action } from "../../../sources/source.js";
 import "../../../style/request-path.css";
 import type { Point, Size } from "../../parts/mesh-layout.js";
@@ -197,9 +197,13 @@ export function RequestControls(properties: {
 }): preact.JSX.Element {
   const { player, session, server, idea } = properties;
   const nodes = [...player.viewModel.nodes.values()];
-  const running = nodes.flatMap(({ name, state }) => (state === "running" ? name : []));
+  const running = nodes.flatMap((node) =>
+    node.state === "running" && !isInTransit(node) ? node.name : [],
+  );
   const next = running.find((name) => name > server) ?? running.find((name) => name !== server);
-  const isOver = [...session.copies.values()].includes("destroyed");
+  const isOver =
+    [...session.copies.values()].includes("destroyed") ||
+    holdersOf({ viewModel: player.viewModel, session, copies: [] }).length === 0;
   const down = nodes.find(({ state }) => state === "down")?.name;
   const button = (text: string, before?: "deploy" | "kill"): preact.JSX.Element => {
     const act = (): void => {

@@ -2,9 +2,9 @@
 import type { JsonValue } from "@session-mesh/core";
 import { useState } from "preact/hooks";
 import type { CopyLook } from "../../../sources/source.js";
-import { attributesOf, isEqual } from "../../../sources/changes.js";
+import { attributesOf } from "../../../sources/changes.js";
 import { Field } from "./field.js";
-import type { SideWrites } from "./side-writes.js";
+import { type SideWrites, tintsOf } from "./tints.js";
 import { Value } from "./value.js";
 
 /** Changes fields of the session on a node. */
@@ -51,30 +51,27 @@ export function Attributes(properties: Properties): preact.JSX.Element {
         // Copies with unknown values are not compared.
         const held = all.filter((_, index) => !isUnknown(columns[index]));
         const differs = new Set(held.map((value) => JSON.stringify(value))).size > 1;
-        const tintOf = (part: JsonValue | undefined): string | undefined =>
-          sideWrites.find(({ changes }) =>
-            changes.some((change) => change.key === key && isEqual(change.value, part)),
-          )?.colour;
         return (
           <tr key={key} data-differs={differs}>
             <th scope="row">
               {key}
               {differs && <span class="hidden"> (differs)</span>}
             </th>
-            {columns.map(({ node, status }, index) => {
+            {columns.map(({ node, status, isPaused }, index) => {
               const value = all[index];
+              const tints = tintsOf(sideWrites, { node, key, value });
               return (
                 <td key={node}>
-                  {write && status === "found" && isText(value) ? (
+                  {write && status === "found" && !isPaused && isText(value) ? (
                     <Field
                       value={value}
                       label={`${key} on ${node}`}
                       differs={differs}
-                      tint={tintOf(value)}
+                      tint={tints[0]}
                       write={(changed) => write(node, { [key]: changed })}
                     />
                   ) : (
-                    <Value value={value} others={held} tintOf={tintOf} />
+                    <Value value={value} others={held} tints={tints} />
                   )}
                 </td>
               );
@@ -105,9 +102,9 @@ function NewField(properties: {
           onInput={(event) => setKey(event.currentTarget.value)}
         />
       </th>
-      {columns.map(({ node, status }) => (
+      {columns.map(({ node, status, isPaused }) => (
         <td key={node}>
-          {key && status === "found" && (
+          {key && status === "found" && !isPaused && (
             <Field
               value={undefined}
               label={`${key} on ${node}`}

@@ -30,12 +30,19 @@ export function useCopies(
       const known = remembered(session, seen.current);
       show(known);
       if (known.every(({ status }) => status !== "unseen")) return;
-      return soonOnce(async () => {
-        const { nowMs } = player.viewModel;
-        for (const copy of (await player.source.lookBack?.(id, nowMs)) ?? []) {
-          if (copy.fingerprint) seen.current.set(copy.fingerprint, copy);
-        }
-        return () => show(remembered(session, seen.current));
+      const { source, viewModel } = player;
+      if (!source.lookBack) return;
+      const showAt = (replayedShare: number): void =>
+        show(known.map((copy) => (copy.status === "unseen" ? { ...copy, replayedShare } : copy)));
+      showAt(0);
+      return soonUntilDone(async (isCurrent) => {
+        const { copies: looked = [], replayedShare = 1 } =
+          (await source.lookBack?.(id, viewModel.nowMs)) ?? {};
+        remember(looked, session, seen.current);
+        if (!isCurrent()) return true;
+        if (replayedShare < 1) showAt(replayedShare);
+        else show(remembered(session, seen.current));
+        return replayedShare === 1;
       });
     }
     let isCurrent = true;
@@ -46,15 +53,7 @@ export function useCopies(
       show(
         isTold ? looked.map((copy) => orOver(copy, session)) : remembered(session, seen.current),
       );
-      for (const copy of looked) {
-        // The source may be ahead of the view model.
-        const fingerprint = copy.fingerprint ?? session.copies.get(copy.node);
-        if (fingerprint && copy.status === "found") seen.current.set(fingerprint, copy);
-      }
-      for (const key of seen.current.keys()) {
-        if (seen.current.size <= SEEN_MAX) break;
-        seen.current.delete(key);
-      }
+      remember(looked, session, seen.current);
     });
     return () => {
       isCurrent = false;
@@ -63,23 +62,39 @@ export function useCopies(
   return copies;
 }
 
-/**
- * Runs a task once the visitor pauses, and calls `then` unless cancelled. Returns the cancel
- * function.
- */
-function soonOnce(work: () => Promise<() => void>): () => void {
+/** Once the visitor pauses, repeats `step` until it returns true. Returns the cancel function. */
+function soonUntilDone(step: (isCurrent: () => boolean) => Promise<boolean>): () => void {
   let isCurrent = true;
-  const timer = setTimeout(() => {
-    void work().then((then) => isCurrent && then());
-  }, REST_MS);
+  const run = async (): Promise<void> => {
+    while (!(await step(() => isCurrent)));
+  };
+  const timer = setTimeout(() => void run(), REST_MS);
   return () => {
     isCurrent = false;
     clearTimeout(timer);
   };
 }
 
-/** A logout is visible even if values are hidden. */
+function remember(
+  looked: readonly CopyLook[],
+  session: SessionViewModel,
+  seen: Map<string, CopyLook>,
+): void {
+  for (const copy of looked) {
+    // The source may be ahead of the view model.
+    const fingerprint = copy.fingerprint ?? session.copies.get(copy.node);
+    if (fingerprint && copy.status === "found") seen.set(fingerprint, copy);
+  }
+  for (const key of seen.keys()) {
+    if (seen.size <= SEEN_MAX) break;
+    seen.delete(key);
+  }
+}
+
+/** A logout and a missing copy are visible even if values are hidden. */
 function orOver(copy: CopyLook, { copies }: SessionViewModel): CopyLook {
+  if (copy.status === "hidden" && copies.get(copy.node) === undefined)
+    return { ...copy, status: "absent" };
   const isOver = copy.status === "hidden" && copies.get(copy.node) === "destroyed";
   return isOver ? { ...copy, status: "destroyed" } : copy;
 }

@@ -6,7 +6,7 @@ import { firstHeld } from "../../../model/session-scene.js";
 import type { Player } from "../../../player.js";
 import type { CopyLook } from "../../../sources/source.js";
 import { useCopies } from "./copies.js";
-import { around, facing } from "./side-by-side.js";
+import { around, facing, liveColumns } from "./side-by-side.js";
 import { violationOf } from "../violation/violation.js";
 
 /** As in the style sheets. */
@@ -32,22 +32,25 @@ export function useSelection(player: Player): Selection {
   const [columns, show] = useState<readonly string[]>([]);
   const faced = useRef<readonly string[]>([]);
   const followed = useRef("");
-  const lastSeen = useRef<SessionViewModel | undefined>(undefined);
+  const lastId = useRef("");
 
-  const { viewModel, story, idea } = player;
-  // A session that ends stays selected for a while, so that the visitor sees its end.
-  const isKept = player.live ? followed.current !== "" : viewModel.sessions.has(followed.current);
-  if (!isKept) followed.current = firstHeld(viewModel) ?? "";
-  const told = story?.session && player.hashOf(story.session);
+  const { viewModel, story, idea, subject } = player;
+  const isRoom = player.source.kind === "room";
+  // A session stays selected after its end, and before its start. A room goes on to its next one.
+  if (isRoom ? !viewModel.sessions.has(followed.current) : followed.current === "") {
+    followed.current = firstHeld(viewModel) ?? "";
+  }
+  const told = subject && player.hashOf(subject);
   const violation = violationOf(player);
   const broken = violation && failureSite({ detail: violation.text }).session;
-  const isThere = player.live !== undefined || viewModel.sessions.has(chosen ?? "");
+  const isThere =
+    player.live !== undefined ||
+    viewModel.sessions.has(chosen ?? "") ||
+    (!isRoom && chosen === lastId.current);
   const id = (isThere ? chosen : undefined) ?? told ?? broken ?? followed.current;
   player.shownSession = id;
-  // On a live page it stays open until the operator chooses another.
-  const ended = player.live && lastSeen.current?.id === id ? lastSeen.current : undefined;
-  const session = viewModel.sessions.get(id) ?? ended;
-  lastSeen.current = session;
+  lastId.current = id;
+  const session = viewModel.sessions.get(id);
 
   faced.current = facing(viewModel, faced.current, player.source.ownNode);
   const running = [...viewModel.nodes.values()].flatMap(({ name, state }) =>
@@ -57,6 +60,7 @@ export function useSelection(player: Player): Selection {
   const showsAll = (story ?? (idea && idea !== "cut")) && window.innerWidth > PHONE_WIDTH_MAX;
   const likely = violation ? around(violation, viewModel) : faced.current;
   const there = columns.filter((node) => viewModel.nodes.has(node));
-  const nodes = there.length > 0 ? there : showsAll ? running.slice(0, COLUMNS_MAX) : likely;
+  const usual = showsAll ? running.slice(0, COLUMNS_MAX) : likely;
+  const nodes = there.length > 0 ? there : player.live ? liveColumns(viewModel) : usual;
   return { id, session, copies: useCopies(player, session), nodes, open, show };
 }

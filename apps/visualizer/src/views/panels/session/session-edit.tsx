@@ -21,7 +21,7 @@ export function SessionEdit({ player, session, copy, turn }: Properties): preact
   const [sold, sell] = useState(player.source.ownNode ? sumOf(node) : turn * 2);
   const { actions } = player.source;
   const item = GOODS[sold % GOODS.length] ?? "";
-  const isOver = status === "destroyed" || status === "unreachable";
+  const isOver = status === "destroyed" || status === "unreachable" || !!copy.isPaused;
   return (
     <fieldset class="edit" disabled={isOver} aria-label={`Change it on ${node}`}>
       {actions.has("push") && (

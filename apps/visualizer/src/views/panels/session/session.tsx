@@ -14,6 +14,8 @@ import { userOf } from "../mesh/request-path.js";
 import type { Selection } from "./selection.js";
 import { spanText } from "../../parts/time.js";
 import { SessionEdit } from "./session-edit.js";
+import { SessionNotes } from "./session-notes.js";
+import { CANNOT_TELL } from "../../parts/cannot-tell.js";
 import { SessionHistory } from "./session-history.js";
 import { shortName } from "../../parts/short-name.js";
 import { verdictOn } from "./verdict.js";
@@ -46,7 +48,10 @@ export function Session({
     sides.length > 1
       ? nodeColours(sides)
       : coloursOf(session, player.viewModel.nodes, player.theme);
-  const columns = nodes.map((node) => columnOf(node, selection, player.viewModel));
+  const columns = nodes.map((node) => ({
+    ...columnOf(node, selection, player.viewModel),
+    isPaused: player.viewModel.nodes.get(node)?.state === "paused",
+  }));
   const write: Write | undefined =
     session && canWrite
       ? (node, patch) => player.act({ do: "write", node, session: session.id, patch })
@@ -55,23 +60,12 @@ export function Session({
     <section class="panel session" aria-labelledby="session-title">
       <header>
         <h2 id="session-title">{titleOf(player, session, isPlain)}</h2>
-        <p class="verdict" data-diverged={session?.isDiverged ?? false} aria-live="polite">
-          {session && verdictOn({ viewModel: player.viewModel, session, copies })}
-        </p>
+        <Verdict player={player} selection={selection} />
         {!isPlain && <Columns player={player} nodes={nodes} colours={colours} show={show} />}
       </header>
       <div class="scroll">
         <table class="copies" style={{ "--columns": columns.length }}>
-          <thead>
-            <tr>
-              <td />
-              {columns.map(({ node }) => (
-                <th key={node} scope="col" style={{ "--copy": colours.get(node) ?? "transparent" }}>
-                  {shortName(node, player.viewModel.nodes)}
-                </th>
-              ))}
-            </tr>
-          </thead>
+          <Head player={player} columns={columns} colours={colours} />
           <Attributes sideWrites={sideWrites} columns={columns} write={write} stateOf={stateOf} />
           {session && columns.every(({ value }) => value === undefined) && (
             <Fingerprints session={session} columns={columns} />
@@ -93,11 +87,43 @@ export function Session({
           )}
         </table>
       </div>
+      <SessionNotes player={player} selection={selection} isPlain={isPlain} />
       <SideWritesList writes={sideWrites} />
       {children}
       {session && player.hasWrongClock && <ClockedWrites player={player} session={session} />}
       {session && !isPlain && <SessionHistory player={player} session={session} />}
     </section>
+  );
+}
+
+function Verdict({ player, selection }: Pick<Properties, "player" | "selection">) {
+  const { viewModel, isBlind } = player;
+  const { session, copies } = selection;
+  return (
+    <p class="verdict" data-diverged={!isBlind && !!session?.isDiverged} aria-live="polite">
+      {isBlind ? CANNOT_TELL : session && verdictOn({ viewModel, session, copies })}
+    </p>
+  );
+}
+
+function Head(properties: {
+  readonly player: Player;
+  readonly columns: readonly CopyLook[];
+  readonly colours: ReadonlyMap<string, string | undefined>;
+}): preact.JSX.Element {
+  const { player, columns, colours } = properties;
+  return (
+    <thead>
+      <tr>
+        <td />
+        {columns.map(({ node, isPaused }) => (
+          <th key={node} scope="col" style={{ "--copy": colours.get(node) ?? "transparent" }}>
+            {shortName(node, player.viewModel.nodes)}
+            {isPaused && <span class="quiet"> paused</span>}
+          </th>
+        ))}
+      </tr>
+    </thead>
   );
 }
 
@@ -113,7 +139,7 @@ function columnOf(node: string, { session, copies }: Selection, { nodes }: ViewM
 }
 
 function titleOf(player: Player, session: SessionViewModel | undefined, isPlain: boolean): string {
-  if (!session) return "No session";
+  if (!session) return player.isBlind ? "Session" : "No session";
   return isPlain ? `${userOf(player, session)}'s session` : `Session ${player.nameOf(session.id)}`;
 }
 

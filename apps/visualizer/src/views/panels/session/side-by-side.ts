@@ -4,6 +4,7 @@ import type { Mark, ViewModel } from "../../../model/view-model.js";
 import { sidesOf } from "../../parts/chapter.js";
 
 const COLUMNS_MAX = 3;
+const LIVE_COLUMNS_MAX = 8;
 
 /**
  * One running node from each side of a partition. The choice stays until the sides change. `own` is the
@@ -29,6 +30,14 @@ export function facing(
   const first = names.find((name) => sideOf(name) >= 0);
   const second = names.find((name) => sideOf(name) >= 0 && sideOf(name) !== sideOf(first));
   return names.filter((name) => name === first || name === second);
+}
+
+/** All nodes of a live cluster. If they are too many, those that run come first. */
+export function liveColumns({ nodes }: ViewModel): readonly string[] {
+  const shown = [...nodes.values()]
+    .toSorted((a, b) => Number(a.state === "down") - Number(b.state === "down"))
+    .slice(0, LIVE_COLUMNS_MAX);
+  return [...nodes.values()].flatMap((node) => (shown.includes(node) ? node.name : []));
 }
 
 /** The nodes to show for a violation, starting with those that the checker names. */

@@ -3,19 +3,13 @@ import { useRef } from "preact/hooks";
 import type { SessionViewModel } from "../../../model/view-model.js";
 import type { CopyLook } from "../../../sources/source.js";
 import type { Player } from "../../../player.js";
-import { type Change, changesBetween, isEqual } from "../../../sources/changes.js";
+import { attributesOf, changesBetween, isEqual } from "../../../sources/changes.js";
 import { colouredSides } from "../../parts/colours.js";
+import type { SideWrites } from "./tints.js";
 
 /** In the time of the run, so pausing keeps the tint. */
 const LINGER_MS = 8_000;
 const CHANGES_SHOWN_MAX = 4;
-
-/** The changes of one side since the copies were last equal. */
-export interface SideWrites {
-  readonly writers: string;
-  readonly colour: string;
-  readonly changes: readonly Change[];
-}
 
 interface Memory {
   readonly id: string | undefined;
@@ -50,7 +44,10 @@ export function useSideWrites(
       const named = writers.length > 0 ? writers : nodes;
       const copy = known.find(({ node }) => named.includes(node));
       const changes = copy ? changesBetween(common.copy, copy) : [];
-      return changes.length > 0 ? [{ writers: named.join(", "), colour, changes }] : [];
+      const before = attributesOf(common.copy);
+      return changes.length > 0
+        ? [{ nodes, writers: named.join(", "), colour, before, changes }]
+        : [];
     });
     memory.latest = { writes, atMs: nowMs };
   } else if (

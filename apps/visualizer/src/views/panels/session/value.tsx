@@ -6,19 +6,19 @@ interface Properties {
   readonly value: JsonValue | undefined;
   /** The same field on the other nodes. */
   readonly others: readonly (JsonValue | undefined)[];
-  /** The colour of the side that wrote a value or list item. */
-  readonly tintOf: (part: JsonValue) => string | undefined;
+  /** The colour of the side that wrote the value, or each item of a list. */
+  readonly tints: readonly (string | undefined)[];
 }
 
 /** Lists are marked item by item. */
-export function Value({ value, others, tintOf }: Properties): preact.JSX.Element {
+export function Value({ value, others, tints }: Properties): preact.JSX.Element {
   if (value === undefined) return <span class="quiet">–</span>;
   const isOwn = (part: JsonValue): boolean => {
     const text = JSON.stringify(part);
     return others.some((other) => !partsOf(other).some((each) => JSON.stringify(each) === text));
   };
-  const show = (part: JsonValue): preact.JSX.Element => {
-    const tint = tintOf(part);
+  const show = (part: JsonValue, index: number): preact.JSX.Element => {
+    const tint = tints[index];
     if (tint) {
       return (
         <mark class="tinted" style={{ "--tint": tint }}>
@@ -33,12 +33,12 @@ export function Value({ value, others, tintOf }: Properties): preact.JSX.Element
     return (
       <ul class="items">
         {value.map((item, index) => (
-          <li key={index}>{show(item)}</li>
+          <li key={index}>{show(item, index)}</li>
         ))}
       </ul>
     );
   }
-  return show(value);
+  return show(value, 0);
 }
 
 function partsOf(value: JsonValue | undefined): readonly JsonValue[] {

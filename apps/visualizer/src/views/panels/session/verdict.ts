@@ -14,6 +14,7 @@ export function verdictOn(moment: Moment): string {
   // The copy of a node that the page cannot read is older than the others. `isDiverged` covers it.
   const read = up.filter(({ known }) => known !== "none");
   if (areEqual(moment, read)) {
+    if (up.every(({ state }) => state === "paused")) return "only on paused nodes";
     const isAll = up.length === nodes.size && up.every(({ state }) => state !== "paused");
     return isAll ? "same everywhere" : "same on the nodes in reach";
   }

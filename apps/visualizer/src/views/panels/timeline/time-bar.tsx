@@ -35,6 +35,7 @@ export function TimeBar({
       <button type="button" aria-label="Step" onClick={() => player.step(1)}>
         ›
       </button>
+      {player.isLive && (player.isPast || !isPlaying) && <PresentButton player={player} />}
       {!player.isLive && (
         <select
           aria-label="Pace"
@@ -72,6 +73,19 @@ export function TimeBar({
         violation
       </button>
     </nav>
+  );
+}
+
+function PresentButton({ player }: { readonly player: Player }): preact.JSX.Element {
+  const go = (): void => {
+    player.returnToPresent();
+    // The button is about to disappear, and the focus would be lost with it.
+    document.querySelector<HTMLElement>(".sentence")?.focus({ preventScroll: true });
+  };
+  return (
+    <button type="button" class="primary" onClick={go}>
+      Back to the present
+    </button>
   );
 }
 
