@@ -8,6 +8,7 @@ import { cartsBench } from "./carts.bench.js";
 import { eventsBench } from "./events.bench.js";
 import { type Column, COLUMNS } from "./events/columns.js";
 import { expiryBench } from "./expiry.bench.js";
+import { fullBench } from "./full.bench.js";
 import { expressBench, listBench, youngBench } from "./express.bench.js";
 import { idleBench } from "./idle.bench.js";
 import { keysBench } from "./keys.bench.js";
@@ -72,6 +73,7 @@ const benches: Record<string, Part> = {
   login: async (redis) => (redis ? loginBench(redis) : []),
   commands: async (redis) => (redis ? commandsBench(scale.sessions) : []),
   expiry: () => expiryBench(scale.sessions),
+  full: () => fullBench(scale.sessions),
   save: () => saveBench(scale.sessions, ROOT),
   scrub: async () => scrubBench(scale.sessions),
   scale: () => scaleBench(scale, ROOT),
@@ -133,7 +135,7 @@ const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visi
   --only NAME    one part, or several; without it those of the manual, which take about three hours;
                  "events" stands for all parts whose names begin so
   --brief        one run of the parts ${BRIEF.join(" and ")}, which takes about 10 minutes
-  --sessions N   the size of reads, commands, expiry, save, scrape, users and scale
+  --sessions N   the size of reads, commands, expiry, full, save, scrape, users and scale
                  (${DEFAULT_SCALE.sessions}); the others, except login, memory, sizes and large-keys,
                  grow and shrink with it
   --visits N     how many visits the returning node of "scale" gets in a second (${DEFAULT_SCALE.visits})

@@ -35,6 +35,13 @@ export const OVERLAPS_MUTANTS: readonly Mutant[] = [
     tests: ["test/quick/simulation/races.test.ts"],
   },
   {
+    name: "M18: a count brings a deleted object back",
+    file: RULE,
+    find: "!isInAny(deleted, change)",
+    replace: "true",
+    tests: ["test/quick/session-mesh/merging/outdated.test.ts"],
+  },
+  {
     name: "M17: a repair restores the user, but not the login that `ofUser` lists",
     file: CROSSINGS,
     find: "hasUser ? new Map([[USER, login]]) : undefined",

@@ -6,7 +6,7 @@ import type { Mesh } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
 import { describe, expect, test } from "vitest";
-import { dataOf, listen, SECRET, startCluster } from "../../kit/index.js";
+import { dataOf, Gate, listen, SECRET, startCluster } from "../../kit/index.js";
 
 const MINUTE = 60_000;
 const idleMs = 10 * MINUTE;
@@ -98,6 +98,50 @@ describe.each(Object.entries(MIDDLEWARE))("with %s", (_, middleware) => {
     expect(calls).toEqual(["n1: tea"]);
     await clock.advance(LONG_AFTER_MS);
     expect(calls).toEqual(["n1: tea"]);
+  });
+
+  test.each([0, 5_000])("a close %i ms after a late logout waits for the call", async (afterMs) => {
+    const { cluster, clock, a, visit } = await startShop(middleware);
+    const mayGo = new Gate();
+    const written = a.sessions.create();
+    a.sessions.onExpire(async () => {
+      await mayGo.wait();
+      written.value["released"] = true;
+      written.write();
+    });
+    await clock.advance(EXPIRED_MS);
+    await visit("/logout");
+    await clock.advance(afterMs);
+    const closed = a.close();
+    await clock.advance(1_000);
+    mayGo.open();
+    expect(await closed).toMatchObject({ confirmed: true });
+    expect(cluster.nodes[1].sessions.open(written.id).status).toBe("found");
+  });
+
+  test.each([
+    ["at its deadline", { deadlineMs: 2_000 }, 1],
+    ["at once without a drain", { drain: false }, 0],
+  ])("a close gives up a call that hangs %s", async (_, options, count) => {
+    const lines: string[] = [];
+    const log = (line: string): void => void lines.push(line);
+    const { clock, a, visit } = await startShop(middleware, { log });
+    a.sessions.onExpire(() => new Promise(() => {}));
+    await clock.advance(EXPIRED_MS);
+    await visit("/logout");
+    await Promise.all([a.close(options), clock.advance(2_000)]);
+    expect(lines.filter((line) => line.includes("SM_EXPIRY_CALL_CUT_OFF"))).toHaveLength(count);
+  });
+
+  test("a close does not wait for a call that every node makes", async () => {
+    const lines: string[] = [];
+    const log = (line: string): void => void lines.push(line);
+    const { clock, a, calls } = await startShop(middleware, { log });
+    a.sessions.onExpire(() => new Promise(() => {}));
+    await clock.advance(LONG_AFTER_MS);
+    expect(calls).toContain("n1: tea");
+    await a.close({ deadlineMs: 2_000 });
+    expect(lines.join()).not.toContain("SM_EXPIRY_CALL_CUT_OFF");
   });
 
   test("a late logout calls at the absolute end too", async () => {

@@ -107,6 +107,7 @@ export class Server {
       acks,
       missingNodes: () => silentSeedsOf(run.replica),
       logFailure: ignore,
+      warnOnce: ignore,
       isAcksSet: true,
       isStorageAwaited: durability === "disk",
     };

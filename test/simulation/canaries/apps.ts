@@ -190,7 +190,7 @@ export const APP_CANARIES: readonly Canary[] = [
     "adapter",
     {
       file: `${LIBRARY}/request/request-session.ts`,
-      find: "touch: true,",
+      find: "touch: !isFirstRequest,",
       replace: "touch: false,",
     },
   ),

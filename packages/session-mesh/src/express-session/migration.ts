@@ -19,6 +19,7 @@ import { RecentMap } from "../sessions/recent-map.js";
 import type { LoadResult, SessionHandle } from "../sessions/session-handle.js";
 import type { Sessions } from "../sessions/sessions.js";
 import { plainBytesIn, withBuffers } from "./byte-forms.js";
+import { OldLogins } from "./old-logins.js";
 import { leftMsOf, OldStore } from "./old-store.js";
 import type { RawIdOf } from "./raw-ids.js";
 import type { ReusableKeys } from "./reusable-keys.js";
@@ -67,6 +68,8 @@ export class Migration {
   readonly #keys: ReusableKeys;
   readonly #rawIdOf: RawIdOf;
   readonly #old: OldStore;
+  /** Undefined without the option `userAttribute`. */
+  readonly #logins: OldLogins | undefined;
   readonly #isOldDeciding: boolean;
   readonly #adoptUntilMs: Millis;
   /** The ids of the sessions that this server has copied to the old store. The mesh has none. */
@@ -88,11 +91,14 @@ export class Migration {
     this.#keys = keys;
     this.#rawIdOf = rawIdOf;
     this.#old = new OldStore(migration.store);
+    const { users } = this.#sessions.context;
+    this.#logins = users && new OldLogins(users);
     this.#isOldDeciding = migration.decides === "old";
     this.#adoptUntilMs = migration.adoptUntilMs;
     mesh.records.changes.listen((name) => {
       const sid = name && this.#copied.get(name);
       if (sid) setImmediate(() => void this.#reportFailure(this.#follow(name, sid)));
+      else if (name) this.#followEnd(name);
     });
     mesh.problems.addSource(() => {
       const { reason = "", atMs = Number.NEGATIVE_INFINITY } = this.#failure ?? {};
@@ -114,7 +120,8 @@ export class Migration {
       if (this.#keys.includes(sid)) return this.#getOldKey(sid);
       // A server without `migration`, or an operator, ends sessions only in the mesh.
       await this.#endInOldStoreIfEnded(sid);
-      return this.#getOld(sid);
+      const data = await this.#getOld<T>(sid);
+      return data && (await this.#endIfRevoked(sid, data)) ? null : data;
     }
     const isAdopting = this.#mesh.nowMs() < this.#adoptUntilMs;
     if (isAdopting && this.#keys.includes(sid) && this.#open(sid).status !== "found") {
@@ -154,6 +161,8 @@ export class Migration {
       // This begins the session's successor, to which the id leads from now on.
       await inMesh();
     }
+    const name = kind === "key" ? undefined : this.#nameOf(sid);
+    if (name) this.#logins?.saved(name, sid, data);
     await this.#old.set(sid, data);
     const copying = kind === "key" ? Promise.resolve().then(inMesh) : this.#copyToMesh(sid, data);
     await this.#reportFailure(copying);
@@ -209,13 +218,26 @@ export class Migration {
       const isServed = this.#isOldDeciding
         ? here.status !== "destroyed"
         : nowMs < Math.min(this.#adoptUntilMs, endsAtMs) && !isCurrent(here, oldDecidedAtMs);
-      if (isServed) all.set(name, data);
+      if (isServed && !this.#logins?.isRevoked(name, data, here)) all.set(name, data);
     }
     return all;
   }
 
   async #getOld<T>(sid: string): Promise<T | null> {
     return ((await this.#old.get(sid))?.data ?? null) as T | null;
+  }
+
+  /** Ends a session of the old store in both stores if `revoke` covers it. Returns whether it did. */
+  async #endIfRevoked(sid: string, data: unknown): Promise<boolean> {
+    const [logins, rawId] = [this.#logins, this.#rawIdOf(sid)];
+    if (!logins || rawId === undefined) return false;
+    const name = this.#sessions.nameOf(rawId);
+    logins.read(name, sid, data);
+    if (!logins.isRevoked(name, data, this.#open(sid))) return false;
+    // A later login may have reached only a peer so far.
+    if (!logins.isRevoked(name, data, await this.#sessions.refresh(rawId))) return false;
+    await Promise.all([this.#sessions.destroy(rawId), this.#old.destroy(sid)]);
+    return true;
   }
 
   /**
@@ -243,6 +265,7 @@ export class Migration {
       const before = await this.#sessions.load(rawId);
       if (isCurrent(before, oldDecidedAtMs)) return;
       const old = await this.#old.get(sid);
+      if (old && (await this.#endIfRevoked(sid, old.data))) return;
       await this.#mesh.records.readLinksAfterPause();
       const here = this.#open(sid);
       if (hasChanged(before, here)) continue;
@@ -289,7 +312,8 @@ export class Migration {
     const lifeMs = Math.max(1, Math.round(idleMs ?? ownLifeMs ?? useTtlMs()));
     // A copy from the old store is no assignment: it must not hide what a request has added since.
     const options = { touch: true, acks: "all", idleMs: lifeMs, rules: "fields" } as const;
-    let written = handle.write({ ...options, onlyIfChanged: true });
+    const loginAtMs = this.#logins?.timeOf(this.#sessions.nameOf(rawId), data);
+    let written = handle.write({ ...options, loginAtMs, onlyIfChanged: true });
     if (written.status === "unchanged") {
       handle.value[MIRRORED] = agreedAtMs;
       written = handle.write(options);
@@ -334,6 +358,17 @@ export class Migration {
     await this.#endInOldStoreIfEnded(sid);
   }
 
+  /** `revoke` ends a session only in the mesh, and a server without a migration would still serve it. */
+  #followEnd(name: SessionId): void {
+    const sid = this.#logins?.sidOf(name);
+    if (sid === undefined) return;
+    const end = async (): Promise<void> => {
+      const { status } = this.#mesh.records.get(name, "envelope");
+      if (status === "destroyed") await this.#endInOldStoreIfEnded(sid);
+    };
+    setImmediate(() => void this.#reportFailure(end()));
+  }
+
   /** Bytes become Buffers, unless they are among `plainBytes` or the old store has them plain. */
   async #copyToOld(
     sid: string,
@@ -354,6 +389,11 @@ export class Migration {
   /** A logout on another server may have reached the old store just before this server's write. */
   async #endInOldStoreIfEnded(sid: string): Promise<void> {
     if (this.#open(sid).status === "destroyed") await this.#old.destroy(sid);
+  }
+
+  #nameOf(sid: string): SessionId | undefined {
+    const rawId = this.#rawIdOf(sid);
+    return rawId === undefined ? undefined : this.#sessions.nameOf(rawId);
   }
 
   #open(sid: string): LoadResult {

@@ -78,6 +78,9 @@ function ownProperty(parent: object | undefined, name: string): unknown {
 
 /** Sets an own property, even one called `__proto__`. */
 export function setOwn(parent: object, name: string, value: unknown): void {
+  // The property of a sealed object can be assigned, but not defined again.
+  if (Object.isSealed(parent) && Object.hasOwn(parent, name) && Reflect.set(parent, name, value))
+    return;
   Object.defineProperty(parent, name, {
     value,
     writable: true,

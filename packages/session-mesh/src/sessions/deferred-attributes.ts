@@ -2,7 +2,14 @@
  * The large attributes of a session, until its request uses one. They are accessors on the session
  * object, and are in neither the value nor the base of a diff, so a save leaves them alone.
  */
-import { type Base, JoinedBase, type SmallSnapshot, type Snapshot } from "@session-mesh/core";
+import {
+  type Base,
+  isHeirOf,
+  JoinedBase,
+  type SmallSnapshot,
+  type Snapshot,
+} from "@session-mesh/core";
+import { setOwn } from "./counter-handle.js";
 
 type Attributes = Record<string, unknown>;
 
@@ -33,15 +40,26 @@ export class DeferredAttributes {
   /** Gives `session` an accessor for each attribute. */
   defineOn(session: object): void {
     this.#session = session;
+    const assign = this.#assign.bind(this);
     for (const name of this.#names) {
       const get = (): unknown => this.read()[name];
-      const set = (value: unknown): void => {
-        this.read();
-        Object.defineProperty(session, name, { value });
+      const set = function (this: object, value: unknown): void {
+        if (isHeirOf(session, this)) setOwn(this, name, value);
+        else assign(name, value);
       };
       this.#getters.set(name, get);
       Object.defineProperty(session, name, { configurable: true, enumerable: true, get, set });
     }
+  }
+
+  /** A sealed session keeps its accessors, and a frozen one must refuse the value. */
+  #assign(name: string, value: unknown): void {
+    const session = this.#session;
+    const values = this.read();
+    const hasSmall = Object.keys(session).length > this.#names.length;
+    const isFrozen = hasSmall && Object.isFrozen(session);
+    if (Object.isSealed(session) && !isFrozen) setOwn(values, name, value);
+    else Object.defineProperty(session, name, { value });
   }
 
   /** Reads the attributes, adds them to the baseline, and turns their accessors into values. */

@@ -30,7 +30,7 @@ export interface ExpiredSession<Value = SessionValue> {
   readonly expiredAtMs: Millis;
 }
 
-/** A promise that it returns is not awaited, but its rejection is logged. */
+/** The next call does not wait for a promise that it returns. A rejection is logged. */
 export type ExpiryListener<Value = SessionValue> = (session: ExpiredSession<Value>) => unknown;
 
 interface Subscription {
@@ -48,6 +48,8 @@ export class ExpiryListeners {
   readonly #subscriptions = new Set<Subscription>();
   /** What requests have ended within `LOGIN_MS`. */
   readonly #waiting = new Set<Expiry>();
+  /** The unfinished calls for those sessions. */
+  readonly #running = new Set<Promise<unknown>>();
 
   constructor(context: SessionContext) {
     this.#context = context;
@@ -77,13 +79,17 @@ export class ExpiryListeners {
     this.#context.runtime.clock.after(LOGIN_MS, () => this.#callWaiting(expiry));
   }
 
-  /** No other node would make the calls that are waiting. */
-  beforeClose(): void {
+  /** Makes the calls that no other node would make. A promise resolves when they have finished. */
+  beforeClose(): Promise<void> | undefined {
     for (const expiry of this.#waiting) this.#callWaiting(expiry);
+    if (this.#running.size === 0) return undefined;
+    return Promise.all(this.#running).then(() => this.beforeClose());
   }
 
   #callWaiting(expiry: Expiry): void {
-    if (this.#waiting.delete(expiry)) this.#callAll(expiry);
+    if (!this.#waiting.delete(expiry)) return;
+    const calls: Promise<unknown> = this.#callAll(expiry).then(() => this.#running.delete(calls));
+    this.#running.add(calls);
   }
 
   #schedule(): void {
@@ -97,13 +103,13 @@ export class ExpiryListeners {
       let expiry: Expiry | undefined;
       runtime.feed((replica) => void (expiry = replica.takeExpiry()));
       if (!expiry) return;
-      this.#callAll(expiry);
+      void this.#callAll(expiry);
     } while (runtime.clock.elapsedMs() < untilMs);
     this.#schedule();
   }
 
-  #callAll(expiry: Expiry): void {
-    for (const subscription of this.#subscriptions) void this.#call(subscription, expiry);
+  #callAll(expiry: Expiry): Promise<unknown> {
+    return Promise.all(Array.from(this.#subscriptions, (each) => this.#call(each, expiry)));
   }
 
   async #call(subscription: Subscription, expiry: Expiry): Promise<void> {

@@ -18,6 +18,7 @@ import {
   type Replica,
   Revocations,
   type Revoked,
+  SESSION_MARKER_KEY,
   type SessionId,
   type SessionState,
   type ShellFields,
@@ -48,7 +49,12 @@ interface UserCommit {
   /** The envelope's fields as they were read. */
   readonly fields: SessionState["fields"] | undefined;
   readonly isRewritten: boolean;
+  /** When a user that this commit sets has logged in, if not now. */
+  readonly loginAtMs: Millis | undefined;
 }
+
+/** The time of a login that another store has recorded without one. Every cutoff ends it. */
+export const UNKNOWN_LOGIN_MS: Millis = 0;
 
 /** Tracks logins and cutoffs, and ends the sessions that a cutoff covers. */
 export class Users {
@@ -91,8 +97,7 @@ export class Users {
     const [outermost = ""] = this.#parts.path;
     const isGrouped = groups !== "all" && groups.some((group) => group.includes(outermost));
     return operations.some((operation) => {
-      // The only value that a request repeats is the marker of a session that is one group.
-      if (operation.kind === "repeat") return operation.payload !== undefined;
+      if (operation.kind === "repeat") return operation.key === SESSION_MARKER_KEY;
       // The draft may have held a login.
       if (dropsDraftOf(outermost, operation)) return true;
       const isAssigned = operation.kind === "set" && isOfAssignment(operation);
@@ -108,7 +113,7 @@ export class Users {
   fieldsFor(
     session: SessionId,
     userRead: string | undefined,
-    { value, createdAtMs, fields, isRewritten }: UserCommit,
+    { value, createdAtMs, fields, isRewritten, loginAtMs }: UserCommit,
   ): ShellFields | undefined {
     const user = this.userIn(value);
     if (user === userRead && !isRewritten) {
@@ -116,6 +121,8 @@ export class Users {
     }
     if (user === undefined) return fieldsOfLogin(undefined);
     const name = this.#names.nameOf(user);
+    if (user !== userRead && loginAtMs !== undefined)
+      return fieldsOfLogin({ user: name, sinceMs: loginAtMs });
     if (user !== userRead) return fieldsOfLogin(this.#revocations.loginNow(name));
     // The login keeps its time, or it would escape a cutoff that this node has yet to hear of.
     const read = fields && loginIn(fields, Infinity);

@@ -168,3 +168,38 @@ test("a packed session stays packed after a small write, and after a read of its
   expect(await ask((s) => ++s.views)).toBe(2);
   expect([roots.mock.calls.length, evicted.length]).toEqual([0, 0]);
 });
+
+describe.each([[[]], ["nothing"]] as const)("with together: %j", (together) => {
+  const visit = async (attributes = START()) =>
+    (await (await start(PACKED, { together })).visitor(attributes)).ask;
+
+  test.each([START(), { text: "x".repeat(9_000) }])(
+    "a sealed session takes and saves a large attribute, %#",
+    async (attributes) => {
+      const ask = await visit(attributes);
+      await ask((s) => void (Object.seal(s).text = "first"));
+      expect(await ask((s) => s.text)).toBe("first");
+      await ask((s) => save(Object.assign(Object.seal(s), { text: "second" })));
+      expect(await ask((s) => s.text)).toBe("second");
+    },
+  );
+
+  test("a frozen session refuses a large attribute", async () => {
+    const ask = await visit();
+    const refusal = (s: Live): unknown => {
+      try {
+        return Object.assign(Object.freeze(s), { text: "" }).text;
+      } catch (error) {
+        return (error as Error).name;
+      }
+    };
+    expect(await ask(refusal)).toBe("TypeError");
+    expect(await ask((s) => s.text.length)).toBe(5_000);
+  });
+
+  test("an object that inherits from the session keeps its own large attribute", async () => {
+    const ask = await visit();
+    expect(await ask((s) => Object.assign(Object.create(s), { text: "own" }).text)).toBe("own");
+    expect(await ask((s) => s.text.length)).toBe(5_000);
+  });
+});

@@ -8,6 +8,7 @@ import type { Law } from "../../events.js";
 import type { Stamp } from "../../ids.js";
 import { versionOf } from "../life/version-vector.js";
 import type { Branch, ParsedEntry } from "./entry-tree.js";
+import { ORDER_NAME } from "./key-order.js";
 import type { Leaf } from "./values.js";
 import { compareEntries, type Entry } from "./view.js";
 import { isOfAssignment } from "./assignments.js";
@@ -33,7 +34,7 @@ export function conflictOf(
   branch: Branch | undefined,
   existing: ParsedEntry | undefined,
 ): Merge | undefined {
-  if (!entry.context) return undefined;
+  if (!entry.context || entry.name === ORDER_NAME) return undefined;
   const sibling = parent.lastWritten;
   parent.lastWritten = entry;
   const isElement = branch?.isElement === true;

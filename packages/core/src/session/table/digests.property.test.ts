@@ -172,3 +172,15 @@ test("a path's digest has 16 digits and depends on the key", () => {
   expect(hash).toMatch(/^[0-9a-f]{16}$/);
   expect(new SessionDigester([9, 9]).ofPath("A".repeat(22) as never, "/cart/items")).not.toBe(hash);
 });
+
+test("P11: the digest of a session's content does not depend on the order of its keys", () => {
+  fc.assert(
+    fc.property(SESSION, ENVELOPE, (id, envelope) => {
+      const digestOf = (content: object) => digester.ofContent(id, envelope, content);
+      const sorted = digestOf({ cart: [{ jam: 1, tea: 2 }] });
+      expect(digestOf({ cart: [{ tea: 2, jam: 1 }] })).toEqual(sorted);
+      expect(digestOf({ cart: [{ tea: 1, jam: 2 }] })).not.toEqual(sorted);
+    }),
+    { numRuns: 5 },
+  );
+});

@@ -1,0 +1,138 @@
+/** A full node ends the empty sessions that nobody came back for, and no other (P14). */
+import fastifyCookie from "@fastify/cookie";
+import fastifySession from "@fastify/session";
+import express, { type RequestHandler } from "express";
+import session from "express-session";
+import fastify from "fastify";
+import type { Limits, Mesh } from "session-mesh";
+import { meshSession } from "session-mesh/express";
+import { MeshStore } from "session-mesh/express-session";
+import { describe, expect, test } from "vitest";
+import { SECRET, startCluster, whenOver } from "../../../kit/index.js";
+import type { Live } from "../../../kit/races.js";
+
+const DAY_MS = 86_400_000;
+const YEAR_MS = 365 * DAY_MS;
+
+interface Options {
+  readonly maxAge: number;
+  readonly together: "all" | [];
+}
+
+const INTEGRATIONS: Record<string, (mesh: Mesh, options: Options) => RequestHandler> = {
+  meshSession: (mesh, { maxAge, together }) =>
+    meshSession(mesh, { secret: SECRET, cookie: { maxAge }, together }),
+  MeshStore: (mesh, { maxAge, together }) => {
+    const store = new MeshStore(mesh, { together });
+    return session({
+      store,
+      secret: SECRET,
+      cookie: { maxAge },
+      resave: false,
+      saveUninitialized: false,
+    });
+  },
+};
+
+const PAGES: Record<string, (s: Live) => unknown> = {
+  page: (s) => (s.flash ??= {}),
+  saving: (s) => new Promise((done) => Object.assign(s, { flash: { info: [] } }).save(done)),
+  zero: (s) => (s.count = 0),
+};
+
+describe.each(Object.entries(INTEGRATIONS))("%s", (_, integration) => {
+  async function start(limits: Partial<Limits>, given: Partial<Options> = {}, nodes = 1) {
+    const cluster = await startCluster({ nodes, mesh: { limits, userAttribute: "user" } });
+    const options = { maxAge: YEAR_MS, together: [], ...given } satisfies Options;
+    const appOn = (mesh: Mesh) =>
+      express()
+        .set("env", "test")
+        .use(integration(mesh, options), async (req, res) => {
+          await PAGES[req.path.slice(1)]?.(req.session);
+          res.send(req.session.id);
+        });
+    const origins = await Promise.all(cluster.nodes.map((mesh) => cluster.serve(appOn(mesh))));
+    /** A new visitor, a second after the last one. */
+    const visitor = async (page = "page") => {
+      await cluster.clock.advance(1_001);
+      const browser = cluster.browser();
+      const { status, text: id } = await browser.get(`${origins[0]}/${page}`);
+      const isKept = async (node = 0) => (await browser.get(`${origins[node]}/`)).text === id;
+      return { status, id, isKept };
+    };
+    return { cluster, clock: cluster.clock, visitor };
+  }
+
+  test.each([
+    ["page", {}],
+    ["saving", {}],
+    ["page", { together: "all" }],
+    ["page", { maxAge: 90 * YEAR_MS }],
+  ] as const)(
+    "ends the oldest unused session of /%s after a day, with %j",
+    async (page, options) => {
+      const { clock, visitor } = await start({ sessionsMax: 4 }, options);
+      const [withData, returned] = [await visitor("zero"), await visitor(page)];
+      await returned.isKept();
+      const [older, newer] = [await visitor(page), await visitor(page)];
+      await clock.advance(DAY_MS - 60_000);
+      expect((await visitor()).status).toBe(503);
+      await clock.advance(120_000);
+      expect((await visitor("zero")).status).toBe(200);
+      const kept = [withData, returned, older, newer].map((each) => each.isKept());
+      expect(await Promise.all(kept)).toEqual([true, true, false, true]);
+      expect((await visitor()).status).toBe(503);
+    },
+  );
+
+  test("ends none on a node that has room", async () => {
+    const { clock, visitor } = await start({ sessionsMax: 4 });
+    const first = await visitor();
+    await clock.advance(100 * DAY_MS);
+    for (let count = 1; count < 4; count++) await visitor();
+    expect(await first.isKept()).toBe(true);
+  });
+
+  test("makes room at sessionsBytesMax too", async () => {
+    const { clock, visitor } = await start({ sessionsBytesMax: 10_000 });
+    while ((await visitor()).status === 200);
+    await clock.advance(2 * DAY_MS);
+    for (let count = 0; count < 10; count++) expect((await visitor("zero")).status).toBe(200);
+  });
+
+  test("a session that is only read beyond a partition lives on, with its whole idle time", async () => {
+    const { cluster, clock, visitor } = await start({ sessionsMax: 2 }, {}, 2);
+    const first = await visitor();
+    await visitor("zero");
+    await cluster.settle();
+    await clock.advance(2 * DAY_MS);
+    await cluster.cut(cluster.nodes[1]!);
+    expect(await first.isKept(1)).toBe(true);
+    expect((await visitor("zero")).status).toBe(200);
+    await cluster.heal();
+    await clock.advance(300 * DAY_MS);
+    expect([await first.isKept(0), await first.isKept(1)]).toEqual([true, true]);
+  });
+});
+
+test("a full node ends an unused session of @fastify/session, and no used one", async () => {
+  const { nodes, clock } = await startCluster({ mesh: { limits: { sessionsMax: 2 } } });
+  const app = fastify();
+  whenOver(() => app.close());
+  await app.register(fastifyCookie);
+  const cookie = { secure: false, maxAge: YEAR_MS };
+  const secret = SECRET.repeat(2);
+  await app.register(fastifySession, { secret, store: new MeshStore(nodes[0]), cookie });
+  app.get("/", (request) => Reflect.get(request.session, "sessionId") as string);
+  const visitor = async () => {
+    const { body, headers, statusCode } = await app.inject("/");
+    const again = { url: "/", headers: { cookie: String(headers["set-cookie"]) } };
+    return { statusCode, isKept: async () => (await app.inject(again)).body === body };
+  };
+  const returned = await visitor();
+  await returned.isKept();
+  const crawler = await visitor();
+  await clock.advance(2 * DAY_MS);
+  expect((await visitor()).statusCode).toBe(200);
+  expect([await returned.isKept(), await crawler.isKept()]).toEqual([true, false]);
+});
