@@ -45,6 +45,25 @@ describe("a starting sidecar", PATIENCE, () => {
     expect(metrics).toContain(`session_mesh_info{node="${node}"`);
   });
 
+  test("refuses another keys.lifetimeMs once it has stored a key, and names the stored one", async () => {
+    const storage = { dataDir: join(directory, "data") };
+    const withLifetime = (lifetimeMs: number) =>
+      serve({ config: { ...ANY, ...NO_DELAY, storage, keys: { lifetimeMs } } });
+    const run = async (lifetimeMs: number, ...command: string[]): Promise<string> => {
+      const serving = withLifetime(lifetimeMs);
+      const reply = await ask(placeOf((await serving.places()).redis[0]), ...command);
+      serving.child.kill("SIGTERM");
+      await serving.exited;
+      return reply;
+    };
+    await run(1_000_000, "GET", "key");
+    await run(2_000_000, "SET", "key", "1");
+    const refused = withLifetime(3_000_000);
+    await refused.exited;
+    expect(refused.stderr).toMatch(/`keys.lifetimeMs`.* 2000000\..*SM_CONFIG_LIFETIME_CHANGED/);
+    expect(await run(2_000_000, "GET", "key")).toBe("$1\r\n1\r\n");
+  });
+
   test.each(["SIGHUP", "SIGUSR1"] as const)("logs %s and serves on", async (signal) => {
     const serving = serve({ config: ANY });
     const { redis } = await serving.places();

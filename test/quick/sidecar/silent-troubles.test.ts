@@ -60,3 +60,31 @@ test("three crashes in a row are a problem, until a run outlasts them or ends in
   await fifth.mesh.close();
   expect((await run()).isCrashing()).toBe(false);
 });
+
+const DAY = 86_400;
+
+test.each([
+  ["a TTL of 90 days", 1, [`SET k v EX ${90 * DAY}`, `SET l v EX ${90 * DAY}`], []],
+  ["a renewal beyond the key's end", 1, [`SET k v EX ${30 * DAY}`], [`EXPIRE k ${40 * DAY}`]],
+  ["an old set without a TTL that still grows", 1, ["SADD k a"], ["SADD k b"]],
+  ["an old key that is made persistent", 1, [`SET k v EX ${30 * DAY}`], ["PERSIST k"]],
+  ["a TTL of 30 days that SET renews", 0, [`SET k v EX ${30 * DAY}`], [`SET k v EX ${30 * DAY}`]],
+  ["a cache entry without a TTL", 0, ["SET k v"], ["GET k", "SET k w"]],
+  ["an old set that expires in time", 0, ["SADD k a", `EXPIRE k ${30 * DAY}`], ["SADD k b"]],
+])("%s logs SM_KEY_ENDS_EARLY %i times", async (_, count, first, later) => {
+  const skip = skipper(Date);
+  const windowMs = 30 * DAY * 1_000;
+  // Ten days before a window of `keys.lifetimeMs` ends.
+  skip(windowMs - (Date.now() % windowMs) + 20 * DAY * 1_000);
+  const lines: string[] = [];
+  const log = (line: string): void => void lines.push(line);
+  const mesh = await startNode({ transport: new CuttableNetwork().transport("a"), log });
+  const listener = await openListenerOn(mesh, {});
+  onTestFinished(() => listener.close());
+  const client = await RespConnection.open(listener);
+  for (const command of first) await client.call(...command.split(" "));
+  skip(15 * DAY * 1_000);
+  for (const command of later) await client.call(...command.split(" "));
+  client.close();
+  expect(lines.filter((line) => line.includes("SM_KEY_ENDS_EARLY"))).toHaveLength(count);
+});

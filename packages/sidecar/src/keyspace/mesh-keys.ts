@@ -59,6 +59,7 @@ export class MeshKeys implements SharedByKeys {
   readonly #isLocal: (id: KeyId) => boolean;
   readonly #cache = new RecentMap<KeyId, CacheEntry>(CACHED_MAX);
   readonly #longCache = new RecentMap<KeyId, CacheEntry>(LONG_CACHED_MAX);
+  #hasReportedEarlyEnd = false;
   #offsetMs: Millis = 0;
   #cachedAtMs: Millis = 0;
 
@@ -156,6 +157,14 @@ export class MeshKeys implements SharedByKeys {
     if (!copy.hasGenerations && !isLive(copy, this.nowMs())) return undefined;
     const id = this.names.of(copy);
     return id === undefined ? undefined : { id, clock: copy.clock };
+  }
+
+  /** The line names no key, because a key's name can contain a session id. */
+  reportEarlyEnd(atMs: Millis): void {
+    if (this.#hasReportedEarlyEnd) return;
+    this.#hasReportedEarlyEnd = true;
+    const date = new Date(atMs).toISOString().slice(0, 10);
+    this.mesh.warn(logLine("SM_KEY_ENDS_EARLY", { date }));
   }
 
   windowOf(atMs: Millis): number {
