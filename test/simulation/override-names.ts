@@ -33,6 +33,7 @@ const KEYS: Keys<Omit<SwarmOptions & AppsOptions, FaultPart>> & {
   integration: true,
   keys: true,
   returns: true,
+  crawlers: true,
   acks: true,
   keyAcks: true,
   calmMs: true,

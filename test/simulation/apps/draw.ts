@@ -20,6 +20,8 @@ export interface AppsOptions extends ClusterOptions {
   readonly keys: "none" | "also" | "only";
   /** The same for the run in which machines and clocks go away and return. */
   readonly returns: "none" | "also" | "only";
+  /** The same for the run in which crawlers fill the nodes. */
+  readonly crawlers: "none" | "also" | "only";
   readonly nodes: number;
   readonly acks: number | "all";
   /** The same for Redis and memcached. */
@@ -258,6 +260,7 @@ function drawRandom(seed: number, integration: IntegrationName): AppsOptions {
     integration,
     keys: seed % 5 < 2 ? "also" : "none",
     returns: seed % 5 >= 3 ? "also" : "none",
+    crawlers: seed % 5 === 2 ? "also" : "none",
     nodes,
     acks: random.pick([0, 1, 1]),
     keyAcks: "all",

@@ -24,6 +24,7 @@ import { Browsers } from "./browsers.js";
 import type { App } from "./integrations/app.js";
 import { INTEGRATIONS } from "./integrations/list.js";
 import { type AppsOptions, integrationsOf, drawAppsOptions } from "./draw.js";
+import { CrawlersRun } from "./crawlers.js";
 import { KeysRun } from "./keys.js";
 import { ReturnsRun } from "./returns/run.js";
 import { Server } from "./server.js";
@@ -46,13 +47,16 @@ export async function runSeed(seed: number, given: AppsRunOptions = {}): Promise
     (integration) => overridden(drawAppsOptions(seed, integration), override),
   );
   const first = draws[0] as AppsOptions;
-  const { keys, returns } = first;
+  const { keys, returns, crawlers } = first;
+  const returning = [{ Run: ReturnsRun, options: first }];
+  const crawling = [{ Run: CrawlersRun, options: first }];
   const all = [
     ...(keys === "only" ? [] : draws.map((options) => ({ Run: AppsRun, options }))),
     ...(keys === "none" ? [] : [{ Run: KeysRun, options: first }]),
-    ...(returns === "none" ? [] : [{ Run: ReturnsRun, options: first }]),
+    ...(returns === "none" ? [] : returning),
+    ...(crawlers === "none" ? [] : crawling),
   ];
-  const runs = returns === "only" ? all.slice(-1) : all;
+  const runs = returns === "only" ? returning : crawlers === "only" ? crawling : all;
   const checks: Record<string, number> = {};
   const evidence = noEvidence();
   let hash = "";
@@ -70,7 +74,7 @@ export async function runSeed(seed: number, given: AppsRunOptions = {}): Promise
 }
 
 async function play(
-  Run: typeof AppsRun | typeof KeysRun | typeof ReturnsRun,
+  Run: typeof AppsRun | typeof KeysRun | typeof ReturnsRun | typeof CrawlersRun,
   seed: number,
   options: AppsOptions,
   { log }: AppsRunOptions,

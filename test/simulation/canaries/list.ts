@@ -2,6 +2,7 @@
  * The canaries: deliberate defects that the checkers must catch, or they prove nothing. Pure data.
  */
 import { APP_CANARIES } from "./apps.js";
+import { CRAWLER_CANARIES } from "./crawlers.js";
 import { EXISTENCE_CANARIES } from "./existence.js";
 import { KEY_CANARIES } from "./keys.js";
 import type { Canary } from "./patch.js";
@@ -16,4 +17,5 @@ export const CANARIES: readonly Canary[] = [
   ...APP_CANARIES,
   ...KEY_CANARIES,
   ...RETURN_CANARIES,
+  ...CRAWLER_CANARIES,
 ];

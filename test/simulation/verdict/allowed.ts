@@ -56,6 +56,10 @@ const EXCUSE_TEXTS: Readonly<Record<Excuse, readonly [Subject, string]>> = {
     "P14",
     'A node exceeded `sessionsMax`, but only by its records of "log out everywhere"',
   ],
+  "full: an empty session was a day old, and nobody had come back for it": [
+    "P14",
+    "A full node ended an empty session that was a day old, and that nobody had come back for",
+  ],
   "acknowledged: the session may have ended": [
     "P1",
     "A node confirmed a write without keeping it, because the session had expired",

@@ -16,6 +16,7 @@ export const EXCUSES = {
   "dropped: a full node could not reach a holder": "hasty-collection",
   "dropped: the write is on the disk of a node that left": "hasty-collection",
   "full: only cutoffs take the node above sessionsMax": "false-cutoffs",
+  "full: an empty session was a day old, and nobody had come back for it": "unnoticed-return",
   "acknowledged: the session may have ended": "early-ack",
   "older read: no member has the write": "forgotten-readers",
   "older read: a full jar, and a holder was given up": "forgotten-readers",

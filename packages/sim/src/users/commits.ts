@@ -69,6 +69,8 @@ export interface Made {
 
 const RULES = { groups: [GROUP], isExempt: () => false };
 
+const keepsOrder = (): boolean => true;
+
 const NOTHING: VersionVector = [];
 
 /** The tolerance between a value's length as text and its encoded size. */
@@ -161,7 +163,7 @@ export class Commits {
     const { sessionBytesMax: bytesMax } = run.config.limits;
     const size = (): number => canonical(snapshot.value).length;
     try {
-      return diff(snapshot.base, snapshot.value, { bytesMax, rules: RULES });
+      return diff(snapshot.base, snapshot.value, { bytesMax, rules: RULES, keepsOrder });
     } catch (error) {
       if (!(error instanceof UnsupportedValueError)) throw error;
       this.#parts.counts.refused += 1;

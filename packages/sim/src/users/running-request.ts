@@ -15,7 +15,7 @@ import {
 import type { NodeRun } from "../world/node-run.js";
 
 const RULES: MergeRules = { groups: [], isExempt: () => false };
-const LIMITS = { bytesMax: 1 << 20, rules: RULES };
+const LIMITS = { bytesMax: 1 << 20, rules: RULES, keepsOrder: () => true };
 
 /** Reads a session when it is created. */
 export class RunningRequest {

@@ -43,13 +43,18 @@ export class Site {
   readonly #servers = new Map<NodeRun, { server: Server; keyspace: Keyspace }>();
   #nameCount = 0;
 
-  constructor(simulator: Simulator, processes: VirtualProcesses, options: AppsOptions) {
+  constructor(
+    simulator: Simulator,
+    processes: VirtualProcesses,
+    options: AppsOptions,
+    limits: Partial<Limits> = LIMITS,
+  ) {
     const { keepsNodeIds, seedsMax } = options;
     this.#simulator = simulator;
     this.#processes = processes;
     this.random = simulator.fork();
     this.network = new Network(simulator, options.network);
-    const settings = { keepsNodeIds, seedsMax, limits: LIMITS, disks: DISKS };
+    const settings = { keepsNodeIds, seedsMax, limits, disks: DISKS };
     this.cluster = new Cluster(simulator, this.network, settings);
     this.cluster.onEvent((run, event) => {
       this.#servers.get(run)?.server.hear(event);
@@ -128,12 +133,12 @@ export class Site {
   }
 
   read(machine: string, { integration, name }: Thing): Promise<Seen> {
-    return this.#call(machine, (keyspace) => INTEGRATIONS[integration].read(keyspace, name));
+    return this.call(machine, (keyspace) => INTEGRATIONS[integration].read(keyspace, name));
   }
 
   async use(machine: string, { integration, name }: Thing, lifeMs: Millis): Promise<void> {
     this.#simulator.note(machine, `uses ${name}`);
-    await this.#call<unknown>(machine, (keyspace) =>
+    await this.call<unknown>(machine, (keyspace) =>
       INTEGRATIONS[integration].use(keyspace, name, lifeMs),
     );
   }
@@ -148,7 +153,7 @@ export class Site {
   /** On every machine, the thing will end between these true times. */
   async checkEnd({ integration, name }: Thing, fromMs: Millis, untilMs: Millis): Promise<void> {
     for (const machine of this.cluster.names) {
-      const leftMs = await this.#call(machine, (keyspace) =>
+      const leftMs = await this.call(machine, (keyspace) =>
         INTEGRATIONS[integration].leftMs(keyspace, name),
       );
       const endMs = this.#simulator.nowMs + leftMs;
@@ -171,19 +176,19 @@ export class Site {
   ) {
     const machine = this.random.pick(machines);
     this.#simulator.note(machine, `writes ${name} for ${lifeMs} ms`);
-    return this.#call<unknown>(machine, (keyspace) =>
+    return this.call<unknown>(machine, (keyspace) =>
       INTEGRATIONS[integration].write(keyspace, name, lifeMs, isNew),
     );
   }
 
   #end(machines: readonly string[], { integration, name }: Thing) {
-    return this.#call<unknown>(this.random.pick(machines), (keyspace) =>
+    return this.call<unknown>(this.random.pick(machines), (keyspace) =>
       INTEGRATIONS[integration].end(keyspace, name),
     );
   }
 
   /** Lets time pass until a client has its answer, and a little longer. */
-  async #call<T>(machine: string, act: (keyspace: Keyspace) => Promise<T>): Promise<T> {
+  async call<T>(machine: string, act: (keyspace: Keyspace) => Promise<T>): Promise<T> {
     const run = this.cluster.runOn(machine) as NodeRun;
     let answer: Promise<T> | undefined;
     let isSettled = false;
