@@ -3,6 +3,7 @@ import type { Mutant } from "./mutant.js";
 
 const MAIN = "packages/tomcat/src/main/java/sessionmesh/tomcat/internal";
 const TEST = MAIN.replace("main", "test");
+const EMBEDDED = TEST.replace("internal", "embedded");
 
 export const JAVA_MUTANTS: readonly Mutant[] = [
   {
@@ -87,6 +88,41 @@ export const JAVA_MUTANTS: readonly Mutant[] = [
     file: `${MAIN}/session/LocalSession.java`,
     find: "isAnnounced.set(true);\n    bindings.markHandedOver();",
     replace: "bindings.markHandedOver();",
-    tests: [`${TEST.replace("internal", "embedded")}/OldIdTest.java`],
+    tests: [`${EMBEDDED}/OldIdTest.java`],
+  },
+  {
+    name: "a waiting click sees a removal that completes a login",
+    file: `${MAIN}/session/ClosingId.java`,
+    find: "fieldsRemovedBefore(askedAtNanos)",
+    replace: "fieldsRemovedBefore(System.nanoTime())",
+    tests: [`${EMBEDDED}/ClosingIdTest.java`],
+  },
+  {
+    name: "a closed id opens the session on another Tomcat",
+    file: `${MAIN}/session/ClosingId.java`,
+    find: "return mark != null;",
+    replace: "return false;",
+    tests: [`${EMBEDDED}/ClosingIdTest.java`],
+  },
+  {
+    name: "a logout under a closed id ends nothing",
+    file: `${MAIN}/session/MeshSession.java`,
+    find: "original.logOut(true);",
+    replace: "return;",
+    tests: [`${EMBEDDED}/ClosingIdTest.java`],
+  },
+  {
+    name: "a logout misses the id that another Tomcat has just made",
+    file: `${MAIN}/session/Logout.java`,
+    find: "if (newId != null) destroyWithSiblings",
+    replace: "if (false) destroyWithSiblings",
+    tests: [`${EMBEDDED}/ClosingIdTest.java`],
+  },
+  {
+    name: "a failed change overwrites a later one when a long poll ends",
+    file: `${MAIN}/attribute/SessionContent.java`,
+    find: "if (each.isDiscarded) markReplaced(each, saved);",
+    replace: "",
+    tests: [`${EMBEDDED}/OpenStreamTest.java`],
   },
 ];

@@ -243,6 +243,14 @@ describe("a missing session", () => {
     expect(await loading).toMatchObject({ status: "unknown", isStale: true });
   });
 
+  test("is absent at once for a caller that wants no peer to be asked", async () => {
+    const { cluster, a, isWaiting } = await start(2);
+    cluster.stall(a.mesh);
+    const loading = a.load({ trustsMiss: true });
+    expect(await isWaiting(loading)).toBe(false);
+    expect(await loading).toMatchObject({ status: "absent", isStale: false });
+  });
+
   test("is counted as stale for a request, but is no problem unless a write is known to be missing", async () => {
     const { cluster, clock, a } = await start(2);
     const heard: string[] = [];

@@ -72,6 +72,8 @@ export interface Load {
   readonly isTouch: boolean;
   /** The session id within the key, if the caller makes its ids with the cluster's key. */
   readonly rawId: string | undefined;
+  /** A session that this node lacks counts as absent, so that no peer is asked for it. */
+  readonly trustsMiss?: boolean;
 }
 
 export interface Save {
@@ -172,7 +174,7 @@ export class ManagerSessions {
     const isOwnId = rawId !== undefined && ids.isOwn(rawId);
     const bornAtMs = isOwnId ? ids.bornAtMs(rawId) : undefined;
     // A key can have several sessions over time, so the peers are first asked for the current one.
-    let isConclusive = key.isLive || (await key.ask(bornAtMs));
+    let isConclusive = key.isLive || load.trustsMiss === true || (await key.ask(bornAtMs));
     let opened = this.#open(this.#reread(key), versionCookies);
     if (key.isLive && opened.mustAsk) {
       const { session } = key;

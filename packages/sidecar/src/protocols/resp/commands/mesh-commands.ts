@@ -1,7 +1,7 @@
 /**
  * MESH.*: what a server's own session module asks of the sidecar beyond Redis.
  *
- *   MESH.LOAD key [NOTOUCH] [ID id] [VERSION v] [TOKENS n name=value ...]
+ *   MESH.LOAD key [NOTOUCH] [ID id] [VERSION v] [TOKENS n name=value ...] [PEERS 0]
  *     → [status, ttlMs, [field, value, ...], stale, unshared, version, leftMs]
  *   MESH.SAVE key ttlMs create|update|restore|adopt [NOTOKEN] [VERSION v] [TOKENS n name=value ...]
  *             [SET n field value ...] [DEL n field ...] [BEFORE unixMs] [NOTOUCH]
@@ -53,7 +53,7 @@ interface Sections {
   readonly rawId: string | undefined;
   readonly beforeMs: number;
   readonly lease: LeaseRequest | undefined;
-  /** Words that stand alone. */
+  /** Words that stand alone, or with a fixed argument. */
   readonly flags: ReadonlySet<string>;
 }
 
@@ -97,6 +97,11 @@ function readSections(args: readonly Buffer[], from: number): Sections | undefin
       at += 2;
       continue;
     }
+    if (word === "PEERS" && count === 0n) {
+      flags.add(word);
+      at += 2;
+      continue;
+    }
     if (count === undefined || count < 0n || count > BigInt(args.length)) return undefined;
     const width = word === "SET" ? 2 : 1;
     const end = at + 2 + Number(count) * width;
@@ -128,7 +133,8 @@ function load(args: readonly Buffer[], { db, keyspace }: CommandContext): Reply 
   const sections = readSections(args, 2);
   if (!sections) return SYNTAX_ERROR;
   const { versionCookies, version, rawId, lease, flags } = sections;
-  const options = { versionCookies, version, rawId, lease, isTouch: !flags.has("NOTOUCH") };
+  const [isTouch, trustsMiss] = [!flags.has("NOTOUCH"), flags.has("PEERS")];
+  const options = { versionCookies, version, rawId, lease, isTouch, trustsMiss };
   try {
     const loaded = keyspace.sessions.load(keyIdOf(db, args[1] as Buffer), options);
     if (!(loaded instanceof Promise)) return loadedReply(loaded, sections);

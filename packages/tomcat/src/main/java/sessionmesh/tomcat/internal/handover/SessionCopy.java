@@ -1,5 +1,6 @@
 package sessionmesh.tomcat.internal.handover;
 
+import sessionmesh.tomcat.internal.attribute.SessionAccess;
 import sessionmesh.tomcat.internal.sidecar.Version;
 
 /** What the {@link HandOver} needs of this Tomcat's copy of a session. */
@@ -13,6 +14,12 @@ public interface SessionCopy {
 
   /** Loads the session unless the copy has this version. Returns false if the sidecar is down. */
   boolean load(Version latest);
+
+  /**
+   * Keeps the running requests' changes from the session's id, which this request is about to end.
+   * Returns whether the waiters would miss no change.
+   */
+  boolean closeIfChanged(SessionAccess access, long askedAtNanos, long forMs);
 
   /** Whether a Tomcat of 0.19, which takes no turns, has marked the session as held. */
   boolean hasMark();

@@ -9,7 +9,7 @@ import java.util.Set;
  * <pre>
  *            EMPTY ──rename──▶ RENAMED ──use (provisional)──┐
  *              │ use              │ use                     │
- *              │ (provisional)    ▼ (outage)                ▼
+ *              │ (provisional)    ▼ (others)                ▼
  *              └────────────────▶ NEW                   REPLACING
  *                                 │ save                    │ save
  *                                 ▼                         ▼
@@ -43,7 +43,9 @@ final class SessionLifecycle {
      * The real session may be on an unreachable machine. If this provisional session keeps the
      * requested id, the two merge later (P9).
      */
-    PROVISIONAL
+    PROVISIONAL,
+    /** The requested id is closed (see {@link ClosingId}). The copy has an id of its own. */
+    STAND_IN
   }
 
   enum Stage {
@@ -130,9 +132,7 @@ final class SessionLifecycle {
     END
   }
 
-  /**
-   * The session id that the request sent, if this copy began as an empty placeholder; else null.
-   */
+  /** The session id that the request sent, if its session could not be loaded; else null. */
   final String requestedId;
 
   private final Origin origin;
@@ -158,6 +158,10 @@ final class SessionLifecycle {
 
   static SessionLifecycle forProvisionalSession(String requestedId) {
     return new SessionLifecycle(Origin.PROVISIONAL, Stage.EMPTY, requestedId);
+  }
+
+  static SessionLifecycle forStandIn() {
+    return new SessionLifecycle(Origin.STAND_IN, Stage.EMPTY, null);
   }
 
   /** Applies an event, and returns whether the stage has changed. */
@@ -200,6 +204,11 @@ final class SessionLifecycle {
 
   boolean isEnded() {
     return stage == Stage.ENDED;
+  }
+
+  /** A stand-in that is saved after a login of its own is an ordinary session from then on. */
+  boolean isStandIn() {
+    return origin == Origin.STAND_IN && isEmpty();
   }
 
   boolean isProvisional() {

@@ -70,10 +70,11 @@ public final class IdChangeLinks {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Stores the short-lived key that maps {@code oldId} to {@code newId}. */
+  /** Stores the short-lived key that maps {@code oldId} to {@code newId}, on every node. */
   public static void recordIdChange(MeshClient client, String oldId, String newId) {
     MeshClient.SaveOptions options = new MeshClient.SaveOptions();
     options.idleMs = LINK_LIFETIME_MS;
+    options.versionCookies = null;
     byte[] value = newId.getBytes(StandardCharsets.UTF_8);
     options.change.set.put(NEW_ID, value);
     // Another Tomcat that changes the same id overwrites NEW_ID, so also store the id in a field of
@@ -148,5 +149,13 @@ public final class IdChangeLinks {
   /** Returns the id that replaced {@code oldId}, or null if no recent id change is recorded. */
   public static String newIdOf(MeshClient client, String oldId) {
     return Sealer.textOf(client.withKindPrefix("renamed").read(oldId, false).fields.get(NEW_ID));
+  }
+
+  /**
+   * Like {@link #newIdOf}, but without a round trip to the peers. In a login by {@code
+   * invalidate()}, that would give polls more time to replace the login's cookie.
+   */
+  public static String localNewIdOf(MeshClient client, String oldId) {
+    return Sealer.textOf(client.withKindPrefix("renamed").readLocal(oldId).fields.get(NEW_ID));
   }
 }

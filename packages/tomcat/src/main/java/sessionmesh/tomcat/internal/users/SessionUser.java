@@ -112,6 +112,11 @@ public final class SessionUser {
     return !storedEntry().names.isEmpty();
   }
 
+  /** Whether this attribute names the session's user. */
+  public boolean isLoginAttribute(String name) {
+    return index.loginFields.contains(SessionContent.fieldOf(name));
+  }
+
   /** Whether a remember-me cookie logged this user in. The caller must hold no lock. */
   public boolean isRememberedAs(String user) {
     return user.equals(identity().user) && Identity.isRemembered(attributes);

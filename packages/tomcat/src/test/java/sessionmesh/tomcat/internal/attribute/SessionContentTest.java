@@ -149,7 +149,7 @@ class SessionContentTest {
     content.applyLoadedFields(Map.of("d:x", bytesOf("default")));
     assertEquals(Set.of("x"), content.names(null));
     content.set("x", null, null);
-    assertEquals(Map.of(), content.storedFieldsExceptRemoved());
+    assertEquals(List.of("a:x", "d:x"), content.fieldsRemovedBefore(System.nanoTime() + 1));
     assertEquals(List.of(), content.liveAttributes());
     assertEquals(List.of("d:x"), save(look(null)).removed);
     assertFalse(content.has("x"));

@@ -15,7 +15,10 @@ import sessionmesh.tomcat.internal.sidecar.ScriptedSidecar;
 
 /** Stores sessions for MESH.* commands, and writes down what it was asked. */
 final class FakeMesh {
-  /** Such as "load s1", "peek s1" (without renewing), "update s1 +a:x -a:y" or "destroy s1". */
+  /**
+   * Such as "load s1", "peek s1" (without renewing), "look s1" (without the peers either), "update
+   * s1 +a:x -a:y" or "destroy s1".
+   */
   final List<String> asked = new ArrayList<>();
 
   /** How the next commands end: "ok", "down", "tooLarge", a status, or a flag of the reply. */
@@ -64,7 +67,8 @@ final class FakeMesh {
   }
 
   private Object load(String key) {
-    String how = note((last.contains("NOTOUCH") ? "peek " : "load ") + key);
+    String verb = last.contains("PEERS") ? "look " : last.contains("NOTOUCH") ? "peek " : "load ";
+    String how = note(verb + key);
     Stored stored = sessions.get(key);
     if ("replaced".equals(how)) return missing("unknown", 1);
     if (!asList("ok", "stale", "unshared").contains(how)) return missing(how, 0);

@@ -1,0 +1,326 @@
+package sessionmesh.tomcat.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static sessionmesh.kit.Patience.until;
+import static sessionmesh.kit.Patience.untilEquals;
+
+import java.util.List;
+import java.util.function.Consumer;
+import javax.servlet.ServletException;
+import javax.servlet.http.HttpServletRequest;
+import javax.servlet.http.HttpSession;
+import javax.servlet.http.HttpSessionEvent;
+import javax.servlet.http.HttpSessionListener;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import sessionmesh.kit.Browser;
+import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Gate;
+import sessionmesh.kit.Link;
+import sessionmesh.kit.Patience;
+import sessionmesh.kit.Sidecar;
+import sessionmesh.kit.Task;
+import sessionmesh.tomcat.MeshManager;
+
+/**
+ * M13: a page is about to end its session's id, and lets a click on another Tomcat go first. The
+ * attribute "due" stands for a one-time token, and for a flag whose removal completes a login.
+ */
+@ExtendWith(Cleanup.class)
+class ClosingIdTest {
+  private static final String BEFORE = "[] ann yes";
+  private static final String EMPTY = "null null null";
+
+  private static final Server.Code LOOK =
+      (request, response) -> {
+        HttpSession session = request.getSession(false);
+        if (session == null) return "no session";
+        return "%s %s %s"
+            .formatted(
+                session.getAttribute("cart"),
+                session.getAttribute("user"),
+                session.getAttribute("due"));
+      };
+
+  private final Site site = new Site(manager -> manager.setHandOverMs(Patience.FOREVER_MS));
+  private final Gate clickGate = new Gate();
+  private Server one;
+  private Server two;
+  private Browser user;
+  private Browser old;
+  private Task<Browser.Page> page;
+  private Task<Browser.Page> click;
+
+  private void start(Consumer<MeshManager> options) throws Exception {
+    start(options, options);
+  }
+
+  private void start(Consumer<MeshManager> first, Consumer<MeshManager> second) throws Exception {
+    one = site.start(first);
+    two = site.start(second);
+    user = Carts.shopperOn(one);
+    one.set(user, "user", "ann");
+    one.set(user, "due", "yes");
+    old = user.copy();
+  }
+
+  private void run(String steps, HttpServletRequest request) throws ServletException {
+    for (String step : steps.split(" ")) {
+      switch (step) {
+        case "read" -> Carts.cartOf(request);
+        case "add" -> Carts.cartOf(request).add("bob");
+        case "set" -> request.getSession().setAttribute("user", "bob");
+        case "remove" -> request.getSession().removeAttribute("due");
+        case "rotate" -> request.changeSessionId();
+        case "keepId" -> one.manager().sessionOfRequest().setId(old.id());
+        case "invalidate" -> request.getSession(false).invalidate();
+        case "removeUser" -> request.getSession(false).removeAttribute("user");
+        case "logout" -> request.logout();
+        default -> throw new IllegalArgumentException(step);
+      }
+    }
+  }
+
+  private Server.Code running(String before, Gate gate, String after) {
+    return (request, response) -> {
+      run(before, request);
+      gate.pass();
+      run(after, request);
+      return "ok";
+    };
+  }
+
+  /** Returns while the page waits for the click, which has looked and then adds an item. */
+  private void overlap(String beforeClick, String afterClick) throws Exception {
+    Gate gate = new Gate();
+    page = one.begin(user, "/", gate, running(beforeClick, gate, afterClick));
+    Server.Code looking =
+        (request, response) -> {
+          Object seen = LOOK.serve(request, response);
+          clickGate.pass();
+          Carts.cartOf(request).add("click");
+          return seen;
+        };
+    click = Carts.waitingClick(two, old, looking);
+    gate.open();
+    clickGate.awaitArrival();
+  }
+
+  /** Returns what the click has seen. */
+  private String finish() throws Exception {
+    clickGate.open();
+    assertEquals("ok", page.result().toString());
+    return click.result().toString();
+  }
+
+  /** What another client with the old id sees. It takes no turns with the user's browser. */
+  private String strangerSees(Server server) throws Exception {
+    return old.get(server.url("/" + Server.query(LOOK)), "User-Agent", "Other").toString();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "remove, rotate, [] ann null",
+    "remove, invalidate, [] ann null",
+    "read, remove rotate, [] ann yes",
+    "read, remove invalidate, [] ann yes",
+    "set, rotate, [] ann yes",
+    "read, set invalidate, [] ann yes",
+    "add, rotate, [] ann yes",
+    "read, add invalidate, [] ann yes"
+  })
+  void clickSeesOnlyEarlierRemovalsAndNewRequestsSeeNothing(
+      String before, String after, String expected) throws Exception {
+    start(manager -> {});
+    String id = old.id();
+    overlap(before, after);
+    assertEquals(List.of(EMPTY, EMPTY), List.of(strangerSees(one), strangerSees(two)));
+    assertEquals(id, old.id());
+    assertEquals(expected, finish());
+    assertEquals("no session", strangerSees(two));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"remove, rotate, [] ann null", "read, remove rotate, [] ann yes"})
+  void newIdHasTheRemovalAndTheClicksItemForAKnownUser(String before, String after, String seen)
+      throws Exception {
+    start(manager -> manager.setUserAttribute("user"));
+    overlap(before, after);
+    assertEquals(seen, finish());
+    assertEquals("[click] ann null", two.serve(user, LOOK).toString());
+    assertNull(one.sidecar.ask("HGET", site.keyOf(user), "mesh:closing"));
+  }
+
+  @Test
+  void idStaysOpenIfThePageHasChangedNothing() throws Exception {
+    start(manager -> {});
+    overlap("read", "rotate set");
+    assertEquals(List.of(BEFORE, BEFORE), List.of(strangerSees(one), strangerSees(two)));
+    assertEquals(BEFORE, finish());
+    assertEquals("[click] bob yes", two.serve(user, LOOK).toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"invalidate, true", "invalidate, false", "removeUser, true", "logout, false"})
+  void logoutUnderTheClosedIdEndsTheSession(String logout, boolean isHere) throws Exception {
+    start(manager -> manager.setUserAttribute("user"));
+    overlap("read", "set rotate");
+    Gate open = new Gate();
+    open.open();
+    assertEquals("ok", (isHere ? one : two).serve(old, running("read", open, logout)).toString());
+    untilEquals("no session", () -> strangerSees(one));
+    clickGate.open();
+    page.result();
+    assertEquals("no session", two.serve(user, LOOK).toString());
+    untilEquals("[] []", () -> one.live + " " + two.live);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void logoutThatBeganUnderTheClosedIdEndsTheNewId(boolean isHere) throws Exception {
+    start(manager -> {});
+    overlap("read", "set rotate");
+    Gate gate = new Gate();
+    Task<Browser.Page> logout =
+        (isHere ? one : two).begin(old, "/", gate, running("read", gate, "invalidate"));
+    finish();
+    gate.open();
+    assertEquals("ok", logout.result().toString());
+    assertEquals("no session", one.serve(user, LOOK).toString());
+  }
+
+  @Test
+  void standInIsSetUpByTheListenersAndLeavesNoTrace() throws Exception {
+    start(manager -> manager.setUserAttribute("user"));
+    one.context("")
+        .addApplicationLifecycleListener(
+            new HttpSessionListener() {
+              @Override
+              public void sessionCreated(HttpSessionEvent event) {
+                event.getSession().setAttribute("user", "guest");
+              }
+            });
+    String id = old.id();
+    overlap("read", "set rotate");
+    Server.Code planting =
+        (request, response) -> {
+          request.getSession().setAttribute("due", "planted");
+          request.getSession().removeAttribute("cart");
+          return LOOK.serve(request, response);
+        };
+    assertEquals("null guest planted", one.serve(old, planting).toString());
+    assertEquals(id, old.id());
+    untilEquals(List.of(id), () -> one.live);
+    finish();
+    assertEquals("[click] bob yes", two.serve(user, LOOK).toString());
+  }
+
+  @Test
+  void secondLoginUnderTheClosedIdGetsASessionOfItsOwn() throws Exception {
+    start(manager -> {});
+    overlap("read", "set rotate");
+    Browser second = old.copy();
+    Gate open = new Gate();
+    open.open();
+    one.serve(second, running("set", open, "rotate"));
+    finish();
+    assertEquals("null bob null", two.serve(second, LOOK).toString());
+    assertEquals("[click] bob yes", two.serve(user, LOOK).toString());
+  }
+
+  @Test
+  void anotherUsersRequestEndsASessionWhoseIdIsClosed() throws Exception {
+    start(manager -> {});
+    overlap("read", "set rotate");
+    one.use(new Browser(), own -> one.manager().findSession(old.id()).expire());
+    assertEquals("no session", strangerSees(two));
+  }
+
+  @Test
+  void idOpensAgainIfThePageKeepsIt() throws Exception {
+    start(manager -> {});
+    overlap("remove", "keepId");
+    finish();
+    assertEquals("[click] ann null", strangerSees(two));
+  }
+
+  @Test
+  void removalIsUndoneIfThePagesTomcatFailsDuringTheWait() throws Exception {
+    Link link = Link.to(Sidecar.shared(0).port);
+    start(Site.behind(link, "fail").andThen(manager -> manager.setHandOverMs(200)), manager -> {});
+    link.beforeChunk(
+        chunk -> {
+          if (chunk.contains("MESH.ASK")) link.cut();
+        });
+    overlap("remove", "rotate");
+    clickGate.open();
+    assertEquals(503, page.result().status());
+    until("the id opens", () -> !EMPTY.equals(strangerSees(two)));
+    assertEquals("[click] ann yes", strangerSees(two));
+  }
+
+  @Test
+  void markThatAnOlderTomcatHasCopiedToANewIdMeansNothing() throws Exception {
+    start(manager -> {});
+    String mark = String.join("\0", "hash of the old id", "99999999999999", "a:due");
+    one.sidecar.ask("HSET", site.keyOf(user), "mesh:closing", mark);
+    assertEquals(BEFORE, strangerSees(two));
+  }
+
+  /** The other request stands for one that needs a lock which the logout has. */
+  @ParameterizedTest
+  @CsvSource({"read, [] ann yes", "remove, [] ann null"})
+  void logoutLetsAClickGoFirstBesideARequestThatCannotEnd(String steps, String expected)
+      throws Exception {
+    start(manager -> {});
+    Gate lock = new Gate();
+    one.begin(user, "/", lock, running(steps, lock, "read"));
+    overlap("read", "invalidate");
+    assertEquals(expected, finish());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"add, read, [bob] ann yes", "read, remove, [] ann null"})
+  void logoutLetsNoClickOvertakeAnotherRequestsChange(String before, String after, String expected)
+      throws Exception {
+    start(manager -> {});
+    Gate first = new Gate();
+    Gate working = new Gate();
+    Server.Code checkout =
+        (request, response) -> {
+          running(before, first, after).serve(request, response);
+          working.pass();
+          return "ok";
+        };
+    one.begin(user, "/", first, checkout);
+    Gate gate = new Gate();
+    page = one.begin(user, "/", gate, running("read", gate, "invalidate"));
+    click = Carts.waitingClick(two, old, LOOK);
+    first.open();
+    working.awaitArrival();
+    gate.open();
+    click.assertWaits(1_500);
+    working.open();
+    assertEquals(expected, finish());
+  }
+
+  /** The link holds the change of the id before its link to the new id, or after it. */
+  @ParameterizedTest
+  @ValueSource(strings = {"renamed-", "REGENERATED"})
+  void logoutOnAnotherTomcatWinsOverAChangeOfTheId(String write) throws Exception {
+    Link link = Link.to(Sidecar.shared(0).port);
+    start(Site.behind(link, "fail"), manager -> {});
+    Gate gate = new Gate();
+    link.holdAt(write, gate);
+    page = one.begin(user, "/", gate, (request, response) -> request.changeSessionId());
+    assertEquals("ok", two.use(old, HttpSession::invalidate).toString());
+    gate.open();
+    page.result();
+    assertEquals("no session", two.serve(user, LOOK).toString());
+    assertEquals(0, two.manager().findSessions().length);
+  }
+}
