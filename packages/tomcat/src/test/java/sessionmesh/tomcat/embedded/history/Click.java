@@ -65,6 +65,9 @@ final class Click {
   /** Only of a request that was delayed: whether it found a session. */
   Boolean hasSession;
 
+  /** The id of that session. */
+  String foundId;
+
   boolean isDelayed;
 
   /** Whether it got a copy from before a login on its own Tomcat. */
