@@ -168,6 +168,7 @@ class ClosingIdTest {
   @CsvSource({"invalidate, true", "invalidate, false", "removeUser, true", "logout, false"})
   void logoutUnderTheClosedIdEndsTheSession(String logout, boolean isHere) throws Exception {
     start(manager -> manager.setUserAttribute("user"));
+    String id = old.id();
     overlap("read", "set rotate");
     Gate open = new Gate();
     open.open();
@@ -176,7 +177,7 @@ class ClosingIdTest {
     clickGate.open();
     page.result();
     assertEquals("no session", two.serve(user, LOOK).toString());
-    untilEquals("[] []", () -> one.live + " " + two.live);
+    until("listeners have heard the end", () -> one.ended.contains(id) && two.ended.contains(id));
   }
 
   @ParameterizedTest
