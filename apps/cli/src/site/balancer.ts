@@ -34,6 +34,8 @@ export function holdText(): string {
   const lines = [
     "retries 300",
     "timeout queue 300s",
+    // When Apache closes its port, the kernel resets the connections that it has not yet accepted.
+    "retry-on conn-failure empty-response",
     "no option redispatch",
     "option http-server-close",
     NO_VISITORS,

@@ -1,12 +1,13 @@
 /** Tries the readiness route in the running Apache, and finds the ports by which users reach Tomcat. */
 import { lookup } from "node:dns/promises";
 import { errorMessage } from "../../errors.js";
+import { hasContent } from "../../host/changes.js";
 import { setupError } from "../../host/setup-error.js";
 import { listenProblem } from "../../machine/address.js";
 import type { Site } from "../../rollout/site-file.js";
 import { ROUTE } from "../stage.js";
 import { findListeners, inTrial, type Listener, type Mapping, probe } from "./apache-probe.js";
-import { APACHE, type Connector, isActive, proxyLine, routeText } from "./apache-route.js";
+import { APACHE, type Connector, isActive, proxyLine, ROUTE_FILE, routeText } from "./apache-route.js";
 
 /** With more virtual hosts, `--site` must name the right one. */
 const NAMES_MAX = 100;
@@ -43,7 +44,8 @@ export async function tryApache(
   if (!isActive(APACHE)) throw setupError("SM_SITE_NO_APACHE", {});
   const given = site?.replace(/^https?:\/\/|:\d+$/g, "");
   const givenPort = port ?? (site?.startsWith("https:") ? 443 : 80);
-  return inTrial(routeText(connectors[0]!), async () => {
+  const route = routeText(connectors[0]!);
+  return inTrial(hasContent(ROUTE_FILE, route) ? "" : route, async () => {
     const found = new Map<Listener, Reach>();
     for (const listener of await findListeners()) {
       const names = given ? [given] : ["", ...listener.files.keys()].slice(0, NAMES_MAX);

@@ -63,7 +63,7 @@ export async function connect(plan: Connection): Promise<void> {
     if (hasUsers && !mayHaveUsers) throw setupError("SM_SITE_NEW_SESSIONS", {});
     await stopApache();
   };
-  await guarded({ kind: "connect", tomcats, startsApache: true }, async () => {
+  await guarded({ kind: "connect", tomcats }, async () => {
     if (plan.discardSessions) await stopApache().then(() => installAndWatch(flags));
     else
       await keepingSessions({ ...flags, keepSessions, hold }, async (kept) => {

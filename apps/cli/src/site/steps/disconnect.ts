@@ -42,14 +42,13 @@ export async function disconnect({ discardSessions, port, wait }: Disconnection)
   const found = await Promise.all(tomcats.map(({ base }) => currentTomcat(base, "remove")));
   // A site that is asked at Tomcat's own port has a proxy that knows all Tomcats, which must stay.
   const isDirect = found.flatMap(connectorsOf).some((connector) => connector.port === port);
-  const startsApache = isActive(APACHE) && !isDirect;
   const flags = [
     "--restart",
     ...(discardSessions ? ["--discard-sessions"] : []),
     ...(wait ? ["--wait", String(wait)] : []),
   ];
-  await guarded({ kind: "disconnect", tomcats, startsApache }, async () => {
-    if (startsApache) await stopApache();
+  await guarded({ kind: "disconnect", tomcats }, async () => {
+    if (isActive(APACHE) && !isDirect) await stopApache();
     say("Restarting Tomcat without the session manager");
     for (const { base } of tomcats)
       runCommand(programOf("own"), ["tomcat", "uninstall", base, ...flags]);

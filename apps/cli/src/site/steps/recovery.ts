@@ -31,11 +31,16 @@ export interface Change {
   /** What to complete for the Tomcats that are stopped. */
   readonly kind: "connect" | "upgrade" | "disconnect";
   readonly tomcats: readonly { base: string; unit: string; wasRunning: boolean }[];
-  readonly startsApache: boolean;
+  readonly hasStoppedApache?: boolean;
 }
 
-export async function guarded(change: Change, work: () => Promise<void>): Promise<void> {
+const readNote = (): Change => JSON.parse(readFileSync(NOTE, "utf8")) as Change;
+
+const writeNote = (change: Change): void =>
   writeWhole(NOTE, JSON.stringify(change), { uid: 0, gid: 0, mode: 0o600 });
+
+export async function guarded(change: Change, work: () => Promise<void>): Promise<void> {
+  writeNote(change);
   try {
     await work();
   } finally {
@@ -43,28 +48,30 @@ export async function guarded(change: Change, work: () => Promise<void>): Promis
   }
 }
 
-/** Closes Apache's ports at once, which makes HAProxy hold, and lets running requests finish. */
+/**
+ * Closes Apache's ports at once, which makes HAProxy hold, and lets running requests finish. It cuts
+ * none off, because HAProxy would repeat it. Tomcat's stop ends the slower ones with an error.
+ */
 export async function stopApache(): Promise<void> {
   say("Stopping Apache");
+  writeNote({ ...readNote(), hasStoppedApache: true });
   // The unit's own stop would cut those requests off.
   run("apache2ctl", "graceful-stop");
   const untilMs = performance.now() + REQUESTS_SECONDS * 1_000;
   while (isActive(APACHE) && performance.now() < untilMs) await sleep(POLL_MS);
-  if (isActive(APACHE))
-    say(`Ending the connections that are still open after ${REQUESTS_SECONDS} s`);
-  run("systemctl", "stop", APACHE);
+  if (isActive(APACHE)) say(`Going on, although requests still run after ${REQUESTS_SECONDS} s`);
 }
 
 export async function recover(): Promise<void> {
   if (!existsSync(NOTE)) return endTrial();
-  const change = JSON.parse(readFileSync(NOTE, "utf8")) as Change;
+  const change = readNote();
   try {
     await complete(change);
   } finally {
     const started = change.tomcats.filter(({ wasRunning }) => wasRunning);
     // A Tomcat that fails to start is reported by the command, which waits for it.
     for (const { unit } of started) query("systemctl", "start", "--", unit);
-    if (change.startsApache) await startApache(started);
+    if (change.hasStoppedApache) await startApache(started);
     rmSync(NOTE);
   }
 }
@@ -102,9 +109,6 @@ async function startApache(tomcats: Change["tomcats"]): Promise<void> {
     while (isActive(unit) && !(await areOpen()) && performance.now() < untilMs)
       await sleep(POLL_MS);
   }
-  const pid = query("systemctl", "show", "--property=MainPID", "--value", APACHE);
-  const isListening = query("ss", "-Hltnp")?.includes(`pid=${pid},`);
-  if (isListening) return;
   // Its unit is still active while a graceful stop waits for requests.
   run("systemctl", "restart", APACHE);
   say("Started Apache");

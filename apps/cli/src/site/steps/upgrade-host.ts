@@ -44,7 +44,7 @@ export function upgrade(): Promise<void> {
   const tomcats = connectedBases()
     .map((base) => ({ base, unit: requireUnit(base) }))
     .map((each) => ({ ...each, wasRunning: isActive(each.unit) }));
-  return guarded({ kind: "upgrade", tomcats, startsApache: false }, async () => {
+  return guarded({ kind: "upgrade", tomcats }, async () => {
     say("Stopping Tomcat");
     run("systemctl", "stop", "--", ...tomcats.map(({ unit }) => unit));
   });
