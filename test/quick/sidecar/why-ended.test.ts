@@ -1,7 +1,8 @@
 /** Why a session in a sidecar has ended, with the commands that Tomcat's jar sends. */
-import type { Mesh } from "session-mesh";
+import type { Mesh, SessionId } from "session-mesh";
 import { Applications, nameOfUser } from "session-mesh/internal";
 import { beforeEach, expect, test } from "vitest";
+import { linesOf } from "../../../packages/session-mesh/src/command/users.js";
 import { answerOf } from "../../../packages/session-mesh/src/health/sessions/answer.js";
 import type { Lookup } from "../../../packages/session-mesh/src/health/sessions/lookup.js";
 import { LOGIN_PATH } from "../../../packages/sidecar/src/keyspace/logins.js";
@@ -121,6 +122,54 @@ test("a Redis client's deleted key is not live, and its unknown id is not called
   expect((await answerFor(a.mesh, id)).reason).toBe("ended");
   expect((await answerFor(a.mesh, `${id}2`)).reason).toBe("unknown");
   expect((await answerFor(a.mesh, "0123456789ABCDEF".repeat(2))).reason).toBe("never-issued");
+});
+
+test("an id is found between any characters, as in a mail or a URL", async () => {
+  const { a, newId } = await twoSidecars();
+  const id = newId();
+  await a.create(`tomcat:/shop:${id}.one`);
+  for (const pasted of [
+    `“${id}.one”`,
+    `JSESSIONID:${id}`,
+    `(${id})`,
+    `\u200b${id}`,
+    `https://shop.example/cart;jsessionid=${id}?page=2`,
+  ]) {
+    expect([pasted, (await answerFor(a.mesh, pasted)).reason]).toEqual([pasted, "live"]);
+  }
+});
+
+test("an unsigned id is not called foreign while a Tomcat's session has such an id", async () => {
+  const { a, newId } = await twoSidecars();
+  await a.create(`tomcat:/shop:${newId()}`);
+  const reasons = () =>
+    Promise.all(
+      ["A".repeat(32), "A".repeat(48)].map(async (id) => (await answerFor(a.mesh, id)).reason),
+    );
+  expect(await reasons()).toEqual(["never-issued", "never-issued"]);
+  await a.create(`tomcat:/shop:${"B".repeat(32)}`);
+  expect(await reasons()).toEqual(["unknown", "never-issued"]);
+});
+
+test("the page's panel, which knows only a hash, gives the same reason as the search", async () => {
+  const { a, newId } = await twoSidecars();
+  const id = newId();
+  await a.report("/shop");
+  await a.redis.call("MESH.DESTROY", `tomcat:/shop:${id}`);
+  const { reason, name } = (await answerFor(a.mesh, id)).fates[0]!;
+  const query = { user: undefined, cookie: "", name: name as SessionId, isEverywhere: true };
+  const byHash = answerOf(await a.mesh.inspector.lookup(query, false));
+  expect([reason, byHash.reason]).toEqual(["logged-out", "logged-out"]);
+});
+
+test("the list gives no all-clear for a Redis client's sessions, or for a mistyped application", async () => {
+  const { a, newId } = await twoSidecars();
+  const listed = async (app?: string) => linesOf(await a.mesh.inspector.users(app), app).join("\n");
+  expect(await listed()).toBe("No user is logged in.");
+  await a.redis.call("SET", "PHPREDIS_SESSION:abcdefghijklmnop", "user|ada", "EX", "900");
+  expect(await listed()).toMatch(/^No user is known[^]*have stored 1 key\./);
+  await a.create(`tomcat:/shop:${newId()}`);
+  expect(await listed("shop")).toMatch(/^No session was found .* have sessions: \/shop\.$/);
 });
 
 test("a user's name is the text that the index has hashed, and other keys are not sessions", async () => {

@@ -23,21 +23,29 @@ export async function listUsers(
     user: row.user ?? (sealed && userInSealed(sealed, keys)) ?? null,
   }));
   const json = { ...list, users };
-  const rows = users.map((row) => rowOf(row, list.nowMs));
+  return { code: EXIT.ok, json, lines: linesOf(json, application), isWarning: !list.isComplete };
+}
+
+/** The verdict, the table and the notes. */
+export function linesOf(list: UserList, application?: string): string[] {
+  const rows = list.users.map((row) => rowOf(row, list.nowMs));
   const lines = [
-    verdictOf(list),
+    verdictOf(list, application),
     ...(rows.length > 0
       ? ["", ...table([["USER", "APPLICATION", "SESSIONS", "LAST USE"], ...rows])]
       : []),
   ];
-  const notes = notesOf(json);
+  const notes = notesOf(list);
   if (notes.length > 0) lines.push("", ...notes);
-  return { code: EXIT.ok, json, lines, isWarning: !list.isComplete };
+  return lines;
 }
 
-function verdictOf({ count, users, unknown, isComplete }: UserList): string {
+function verdictOf(list: UserList, application: string | undefined): string {
+  const { count, users, unknown, applications, otherKeys, isComplete } = list;
   if (count === 0) {
-    return unknown.sessions > 0 || !isComplete
+    if (application !== undefined && applications.length > 0 && !applications.includes(application))
+      return `No session was found for that --app. These have sessions: ${applications.join(", ")}.`;
+    return unknown.sessions > 0 || otherKeys > 0 || !isComplete
       ? "No user is known to be logged in."
       : "No user is logged in.";
   }
@@ -55,13 +63,18 @@ function rowOf({ user, application, sessions, lastUsedAtMs }: ListedUser, nowMs:
   ];
 }
 
-function notesOf({ node, users, unknown, silent, isComplete }: UserList): string[] {
+function notesOf({ node, users, unknown, otherKeys, silent, isComplete }: UserList): string[] {
   const notes: string[] = [];
   if (unknown.sessions > 0) {
     const { sessions, applications } = unknown;
     const of = applications.length > 0 ? ` of ${applications.join(", ")}` : "";
     notes.push(
       `${counted(sessions, "session")}${of} ${sessions === 1 ? "has" : "have"} no known user. If the application keeps its login in an attribute of the session, name that attribute in \`userAttribute\`.`,
+    );
+  }
+  if (otherKeys > 0) {
+    notes.push(
+      `Redis or memcached clients have stored ${counted(otherKeys, "key")}. The users of such sessions are not known.`,
     );
   }
   if (users.some(({ user }) => user === null)) {

@@ -8,6 +8,9 @@ import { ID_LENGTH_MIN, withoutRouting } from "../values/routed-cookies.js";
 /** How many cookies of one header are tried. Up to 28 of them are version cookies. */
 const COOKIES_MAX = 64;
 
+/** One of our ids, or of Tomcat's, between any other characters. */
+const EMBEDDED_ID = /(?<![\w-])(?:[\w-]{48}|[\dA-F]{32})(?![\w-])/g;
+
 /** A user, a cookie, or the name of a stored session. */
 export interface SessionQuery {
   readonly user: string | undefined;
@@ -42,7 +45,7 @@ export function applicationOf({ headers }: IncomingMessage): string | undefined 
 
 /**
  * The ids that a text may mean: an id, a cookie's value, `name=value`, or a whole header. It may be
- * quoted or URL-encoded, or be a row from a browser's tools.
+ * quoted or URL-encoded, or be part of a URL or of a row from a browser's tools.
  */
 export function idsIn(text: string): string[] {
   const words = unescape(text)
@@ -59,6 +62,7 @@ export function idsIn(text: string): string[] {
       return [plain, ...unsigned, /^([\w-]+)\./.exec(bare)?.[1] ?? bare, ...others];
     });
   });
+  ids.push(...(unescape(text).match(EMBEDDED_ID)?.slice(0, COOKIES_MAX) ?? []));
   // A short part, such as "dark", could match an unrelated key.
   return [...new Set([text, ...ids.filter((id) => id.length >= ID_LENGTH_MIN)])];
 }

@@ -46,6 +46,10 @@ interface Seen {
   readonly routes: Set<string>;
   /** The keys that contain one of the ids. */
   readonly matches: Map<string, Omit<Candidate, "names">>;
+  /** The lengths of the searched ids that the cluster has not signed. */
+  readonly unsignedLengths: ReadonlySet<number>;
+  /** A Tomcat's session has such an id, from a generator of its own or from before session-mesh. */
+  hasSimilarId: boolean;
   hasOtherKeys: boolean;
 }
 
@@ -80,6 +84,8 @@ class KeyNaming implements Naming {
       prefixes: new Set(this.#reported),
       routes: new Set(["", ...reports.flatMap(({ route }) => (route ? `.${route}` : []))]),
       matches: new Map(),
+      unsignedLengths: new Set(ids.filter((id) => !this.#isOwn(id)).map(({ length }) => length)),
+      hasSimilarId: false,
       hasOtherKeys: false,
     };
     return inSlices(this.#search(ids, seen));
@@ -87,6 +93,8 @@ class KeyNaming implements Naming {
 
   originOf(name: SessionId, copy?: SessionState): Origin | undefined {
     const held = copy ?? this.#keyspace.mesh.records.get(name, "envelope");
+    // A tombstone has lost its key. The other clients delete their keys, which leaves none.
+    if (held.status === "destroyed") return { keeper: "tomcat" };
     if (held.status !== "held") return undefined;
     const parts = parseTomcatKey(this.#keyOf(held));
     if (parts) return this.#originOf(parts.prefix, held);
@@ -125,7 +133,8 @@ class KeyNaming implements Naming {
     return {
       candidates,
       applications: applications.sort(),
-      mayBeUnsigned: !isOfTomcat && (seen.hasOtherKeys || applications.length === 0),
+      mayBeUnsigned:
+        seen.hasSimilarId || (!isOfTomcat && (seen.hasOtherKeys || applications.length === 0)),
       logoutsRememberedMs: this.#keyspace.windows.lengthMs,
     };
   }
@@ -149,8 +158,14 @@ class KeyNaming implements Naming {
     if (!parts || !origin) return;
     if (ids.has(parts.id)) seen.matches.set(key, { id: parts.id, ...origin });
     if (origin.keeper === "key") return;
+    if (origin.keeper === "tomcat" && seen.unsignedLengths.has(parts.id.length))
+      seen.hasSimilarId ||= !this.#isOwn(parts.id);
     if (seen.prefixes.size < PREFIXES_MAX) seen.prefixes.add(parts.prefix);
     if (seen.routes.size < ROUTES_MAX) seen.routes.add(parts.route);
+  }
+
+  #isOwn(id: string): boolean {
+    return this.#keyspace.mesh.records.ids.isOwn(id);
   }
 
   /** Only MESH.SAVE writes a key without generations. */
@@ -166,8 +181,7 @@ class KeyNaming implements Naming {
 
   /** A whole header has many other values, so the ids that look like Tomcat's come first. */
   #likeliest(ids: readonly string[]): string[] {
-    const rankOf = (id: string): number =>
-      this.#keyspace.mesh.records.ids.isOwn(id) ? 0 : PLAIN_TOMCAT_ID.test(id) ? 1 : 2;
+    const rankOf = (id: string): number => (this.#isOwn(id) ? 0 : PLAIN_TOMCAT_ID.test(id) ? 1 : 2);
     const bare = ids.filter((id) => BARE_ID.test(id));
     return bare.sort((a, b) => rankOf(a) - rankOf(b)).slice(0, IDS_MAX);
   }

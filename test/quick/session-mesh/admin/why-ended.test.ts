@@ -105,7 +105,7 @@ test("in a partition, the answer is incomplete, and a postdated logout gets no f
 });
 
 test.each([
-  { hasStorage: false, reasons: ["lost", "lost", "lost"] },
+  { hasStorage: false, reasons: ["unknown", "unknown", "unknown"] },
   { hasStorage: true, reasons: ["live", "logged-out", "probably-expired"] },
 ])("after a restart with storage $hasStorage: $reasons", async ({ hasStorage, reasons }) => {
   const mesh = { node: "a", secret: SECRET.repeat(2) };
@@ -124,6 +124,7 @@ test.each([
   await cluster.clock.advance(MINUTE);
   const answers = await Promise.all(handles.map(({ id }) => answerFor(second, id)));
   expect(answers.map(({ reason }) => reason)).toEqual(reasons);
+  expect(answers[0]?.text.includes("it was lost in that restart")).toBe(!hasStorage);
 });
 
 test("an id that was signed a moment ago and has no session is not called expired", async () => {

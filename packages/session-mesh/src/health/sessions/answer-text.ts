@@ -144,13 +144,6 @@ class FateText {
   }
 
   #lost(fate: Fate): string[] {
-    const background = this.#background as Background;
-    if (isOlderThanData(fate.issuedAtMs ?? 0, background)) {
-      return [
-        `${this.#issued(fate)}, but the nodes have no data from before their start at ${this.#at(background.beganAtMs)}.`,
-        "Unless the session had ended by then, it was lost in that restart. Give the nodes storage, or restart them one at a time.",
-      ];
-    }
     return [
       `${this.#issued(fate)}, but no node has its session${this.#searched()}.`,
       "A session that had timed out would still be stored, so this one was never saved, or was lost. Run `session-mesh status`, and look in the application's log for that time.",
@@ -182,15 +175,24 @@ class FateText {
       ];
     }
     if (fate.issuedAtMs === undefined) {
-      const verdict = `${none} a session with this id, and this cluster has not signed it.`;
+      const verdict = "No session was found for this id, and this cluster has not signed it.";
       if (!this.#isComplete) return [verdict];
+      const inSidecar =
+        "A Tomcat that is not connected to session-mesh makes such ids too. If a Redis client has a key prefix of its own, give the whole key.";
       return [
         verdict,
         "Some sessions here have such ids, so it may have expired, or may never have existed. Check that the cookie is complete, and is of this site.",
+        ...(background.applications ? [inSidecar] : []),
       ];
     }
     const verdict = `${this.#issued(fate)}. ${none} its session.`;
     if (!this.#isComplete) return [verdict];
+    if (isOlderThanData(fate.issuedAtMs, background)) {
+      return [
+        `${this.#issued(fate)}, but the nodes have no data from before their start at ${this.#at(background.beganAtMs)}.`,
+        "Unless the session had ended by then, it was lost in that restart. Give the nodes storage, or restart them one at a time.",
+      ];
+    }
     return [
       verdict,
       background.applications?.length === 0

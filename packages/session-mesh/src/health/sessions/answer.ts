@@ -10,7 +10,7 @@ const SKEW_MS: Millis = 2_000;
 
 /**
  * `ended`: logged out or given a new id, and the data does not say which. `lost`: the nodes would
- * still have the session if it had expired, or they began after it.
+ * still have the session if it had expired.
  */
 export type Reason =
   | "live"
@@ -154,8 +154,10 @@ function whyMissing(
   // Without an application's name, a sidecar cannot find the tombstones of its sessions.
   if (applications?.length === 0) return "unknown";
   if (nowMs - issuedAtMs > logoutsRememberedMs) return "unknown";
+  // A restart without storage loses the logouts too.
+  if (isOlderThanData(issuedAtMs, background)) return "unknown";
   const isTooYoung = !mayBeOlder && nowMs - issuedAtMs < expiredKeptMs;
-  return isTooYoung || isOlderThanData(issuedAtMs, background) ? "lost" : "probably-expired";
+  return isTooYoung ? "lost" : "probably-expired";
 }
 
 /** Whether an id was issued before the earliest start that the nodes remember. */

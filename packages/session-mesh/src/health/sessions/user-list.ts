@@ -41,6 +41,10 @@ export interface UserList {
   readonly users: readonly ListedUser[];
   /** How many live sessions have no known user, and their applications. */
   readonly unknown: { readonly sessions: number; readonly applications: readonly string[] };
+  /** The applications that have live sessions, even if only one was asked for. */
+  readonly applications: readonly string[];
+  /** How many keys Redis and memcached clients have stored. Any of them may be a session. */
+  readonly otherKeys: number;
   /** The nodes whose latest logins and logouts may be missing here. */
   readonly silent: readonly string[];
   readonly isComplete: boolean;
@@ -74,7 +78,9 @@ class UserTally {
   /** It has at most one entry for each session. */
   readonly #groups = new Map<string, Group>();
   readonly #unknownIn = new Set<string>();
+  readonly #applications = new Set<string>();
   #unknownCount = 0;
+  #otherKeys = 0;
 
   constructor(parts: Parts, application: string | undefined) {
     this.#parts = parts;
@@ -105,6 +111,8 @@ class UserTally {
       count: this.#groups.size,
       users: listed,
       unknown: { sessions: this.#unknownCount, applications: [...this.#unknownIn].sort() },
+      applications: [...this.#applications].sort(),
+      otherKeys: this.#otherKeys,
       silent,
       isComplete: silent.length === 0 && !records.isBehind,
     };
@@ -112,8 +120,11 @@ class UserTally {
 
   #add(name: SessionId, copy: SessionState, nowMs: Millis): void {
     const origin = this.#parts.naming().originOf(name, copy);
+    if (origin?.keeper === "key" && this.#application === undefined) this.#otherKeys += 1;
     if (!origin || origin.keeper === "key" || origin.keeper === "sign-on") return;
     const { application } = origin;
+    if (application && this.#applications.size < APPLICATIONS_MAX)
+      this.#applications.add(application);
     if (this.#application !== undefined && application !== this.#application) return;
     const login = loginIn(copy.fields, Infinity)?.user;
     const user = login ?? (origin.keeper === "tomcat" ? undefined : this.#unmarked(name, copy));
