@@ -30,9 +30,10 @@ import { ROOT } from "./tools.js";
 
 const MESSAGES = "packages/session-mesh/src/messages";
 
-/** The enums with the messages of the Manager and of the starter. */
+/** The enums with the messages of the Manager, the collections and the starter. */
 export const JAVA_CATALOGS = {
   manager: "packages/tomcat/src/main/java/sessionmesh/tomcat/internal/report/Problem.java",
+  collections: "packages/tomcat/collections/src/main/java/sessionmesh/collections/Problem.java",
   starter: "packages/spring-boot-starter/src/main/java/sessionmesh/boot/Problem.java",
 } as const;
 
@@ -79,6 +80,7 @@ export function errorTables(): Regions {
     ),
     "HTTP endpoints": tableOf(entries(HTTP_ERRORS)),
     Tomcat: tableOf(javaMessages(JAVA_CATALOGS.manager)),
+    "Java collections": tableOf(javaMessages(JAVA_CATALOGS.collections)),
     "Spring Boot": tableOf(javaMessages(JAVA_CATALOGS.starter)),
   };
 }

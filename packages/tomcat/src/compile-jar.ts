@@ -7,6 +7,7 @@
  */
 import { spawnSync } from "node:child_process";
 import {
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -33,6 +34,10 @@ export class TomcatJarError extends Error {
 
 const PACKAGE = join(dirname(fileURLToPath(import.meta.url)), "..");
 const SOURCES = join(PACKAGE, "src/main/java");
+const COLLECTIONS = join(PACKAGE, "collections/src/main/java");
+
+/** A compiler that runs for seconds is done before the JVM's best code would be. */
+const QUICK_START = ["-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"];
 
 /** The jars of a Tomcat release where Debian's packages put them; empty where there are none. */
 export function tomcatLibraries(release: TomcatRelease): readonly string[] {
@@ -63,22 +68,44 @@ export function compileJar(
   if (libraries.length === 0) {
     throw new TomcatJarError(jarMessage("SM_JAR_NO_TOMCAT", {}));
   }
+  writeJar(file, "session-mesh for Tomcat", (classes) => compile(sources, classes, libraries));
+}
+
+/** The jar that goes into an application, and its sources and Javadoc. */
+export const COLLECTIONS_JARS = {
+  classes: "session-mesh-collections.jar",
+  sources: "session-mesh-collections-sources.jar",
+  javadoc: "session-mesh-collections-javadoc.jar",
+} as const;
+
+/** Writes {@link COLLECTIONS_JARS} into a directory. They need no Tomcat. */
+export function compileCollections(directory: string): void {
+  const write = (name: string, fill: (content: string) => void): void =>
+    writeJar(join(directory, name), "session-mesh collections", fill);
+  write(COLLECTIONS_JARS.classes, (to) => compile(COLLECTIONS, to, []));
+  write(COLLECTIONS_JARS.sources, (to) => cpSync(COLLECTIONS, to, { recursive: true }));
+  write(COLLECTIONS_JARS.javadoc, (to) => {
+    const options = ["-quiet", "-notimestamp", "-noindex", "-encoding", "UTF-8", "-d", to];
+    run("javadoc", [...QUICK_START, ...options, ...javaSources(COLLECTIONS)]);
+  });
+}
+
+function compile(sources: string, classes: string, libraries: readonly string[]): void {
+  const options = ["--release", "8", "-encoding", "UTF-8", "-Xlint:-options", "-d", classes];
+  const path = [classes, ...libraries].join(":");
+  run("javac", [...QUICK_START, ...options, "-cp", path, ...javaSources(sources)]);
+}
+
+/** `fill` writes the jar's content into the folder that it gets. */
+function writeJar(file: string, title: string, fill: (content: string) => void): void {
   const scratch = mkdtempSync(join(tmpdir(), "session-mesh-tomcat-"));
-  const [classes, manifest] = [join(scratch, "classes"), join(scratch, "MANIFEST.MF")];
+  const [content, manifest] = [join(scratch, "content"), join(scratch, "MANIFEST.MF")];
   try {
-    const options = ["--release", "8", "-encoding", "UTF-8", "-Xlint:-options", "-d", classes];
-    // A compiler that runs for seconds is done before the JVM's best code would be.
-    run("javac", [
-      "-J-XX:TieredStopAtLevel=1",
-      "-J-XX:+UseSerialGC",
-      ...options,
-      "-cp",
-      libraries.join(":"),
-      ...javaSources(sources),
-    ]);
+    fill(content);
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(manifest, manifestText());
-    run("jar", ["--create", "--file", file, "--manifest", manifest, "-C", classes, "."]);
+    writeFileSync(manifest, manifestText(title));
+    const options = ["--create", "--file", file, "--manifest", manifest];
+    run("jar", [...QUICK_START, ...options, "-C", content, "."]);
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
@@ -89,9 +116,9 @@ export function requireJdk(): void {
   run("javac", ["-version"]);
 }
 
-function manifestText(): string {
+function manifestText(title: string): string {
   const { version } = JSON.parse(readFileSync(join(PACKAGE, "package.json"), "utf8"));
-  return `Implementation-Title: session-mesh for Tomcat\nImplementation-Version: ${version}\n`;
+  return `Implementation-Title: ${title}\nImplementation-Version: ${version}\n`;
 }
 
 function javaSources(directory: string): readonly string[] {

@@ -3,7 +3,7 @@
  *
  * The manager's Java source is in `src/main/java/sessionmesh/tomcat`.
  */
-export { placeJars } from "./place-jars.js";
+export { placeCollections, placeJars } from "./place-jars.js";
 export {
   compileJar,
   librariesOf,

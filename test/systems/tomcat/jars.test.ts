@@ -55,13 +55,24 @@ describe.skipIf(missing !== undefined)("the jars", { timeout: 120_000 }, () => {
   test("are written by session-mesh tomcat-jar, which says where", () => {
     const to = join(directory, "placed");
     const { status, stdout } = run("tomcat-jar", to);
-    const names = ["session-mesh-tomcat9.jar", "session-mesh-tomcat10.jar"];
+    const names = [
+      "tomcat9",
+      "tomcat10",
+      "collections",
+      "collections-sources",
+      "collections-javadoc",
+    ].map((name) => `session-mesh-${name}.jar`);
     expect([status, stdout]).toEqual([0, names.map((name) => `${join(to, name)}\n`).join("")]);
     expect(readdirSync(to).sort()).toEqual(names.sort());
-    spawnSync("jar", ["--extract", "--file", names[0]!, "META-INF"], { cwd: to });
+    spawnSync("jar", ["--extract", "--file", "session-mesh-tomcat10.jar", "META-INF"], { cwd: to });
     const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     const manifest = readFileSync(join(to, "META-INF/MANIFEST.MF"), "utf8");
     expect(manifest).toContain(`Implementation-Version: ${version}`);
+    const classes = [...classesOf(join(to, "session-mesh-collections.jar"))];
+    expect(classes.map(([name]) => name)).toContain(
+      "sessionmesh/collections/MeshCollections.class",
+    );
+    expect(classes.filter(([, bytes]) => bytes.readUInt16BE(6) !== 52)).toEqual([]);
   });
 });
 

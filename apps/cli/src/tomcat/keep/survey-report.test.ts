@@ -25,6 +25,12 @@ test.each([
   ["found 1 BUSY cart A B", 0, "unchecked", /tried 0 of 9 sessions\.\n/],
   ["found 2 UNSERIALIZABLE cart A B", 9, "failed", /"cart" \(A\) in 2 sessions: B is not.*\n.*500/],
   ["found 2 UNSERIALIZABLE  A B Cart.log", 9, "failed", /: B, in the field Cart\.log, is not/],
+  [
+    "found 2 THROWS cart A sessionmesh.collections.SessionAttributes$StoredView",
+    9,
+    "failed",
+    /holds a view from MeshCollections.* in each request/,
+  ],
   ["found 2 CONSTRUCTOR  A B", 9, "failed", /computed name.*\n +Users lose/],
   ["found 2 THROWS (principal) A B", 9, "failed", /Tomcat's login.*\n.*names and roles/],
 ])("%j in %i sessions of a distributable application: %s", (found, tried, verdict, text) => {

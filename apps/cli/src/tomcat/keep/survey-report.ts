@@ -22,6 +22,10 @@ const FAULTS = new Map([
   ],
 ]);
 
+const STORED_VIEW = "sessionmesh.collections.SessionAttributes$StoredView";
+const STORED_VIEW_FAULT =
+  "it holds a view from MeshCollections, which cannot follow a failover. Get the view in each request instead";
+
 const WARNINGS = new Map([
   ["busy", "is locked, is slow to write, or keeps changing"],
   ["locks", "may take a lock within another, which could block a request"],
@@ -185,6 +189,7 @@ function subjectOf({ attribute, type, sessions }: Surveyed["activationListeners"
 
 function sentenceOf(finding: Finding): string {
   const { culprit, field, reason } = finding;
+  if (culprit === STORED_VIEW) return `${subjectOf(finding)}: ${STORED_VIEW_FAULT}.`;
   const place = field === null ? "" : `, in the field ${field},`;
   return `${subjectOf(finding)}: ${culprit}${place} ${FAULTS.get(reason) ?? WARNINGS.get(reason)}.`;
 }

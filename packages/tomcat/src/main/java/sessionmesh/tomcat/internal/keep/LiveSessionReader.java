@@ -3,6 +3,7 @@ package sessionmesh.tomcat.internal.keep;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.TreeMap;
 import org.apache.catalina.Manager;
 import org.apache.catalina.Session;
 import org.apache.catalina.session.StandardSession;
+import sessionmesh.tomcat.internal.report.CollectionNames;
 
 /**
  * Reads the sessions that one of Tomcat's own Managers has in memory, without side effects. It
@@ -30,6 +32,9 @@ public final class LiveSessionReader {
 
   /** For each attribute name, whether several sessions use the same String instance for it. */
   private final Map<String, Boolean> isSharedName = new IdentityHashMap<>();
+
+  /** Each name can be tested only once, because the test interns it. */
+  private final Map<String, Boolean> isConstantCollection = new HashMap<>();
 
   public LiveSessionReader(Manager manager) {
     int nameCount = 0;
@@ -68,15 +73,20 @@ public final class LiveSessionReader {
   /**
    * Returns an attribute's name for reports, or an empty string if the name was computed for one
    * session, because it may then contain an address or an id. A name counts as a constant if it is
-   * interned, or if several sessions share the same String instance.
+   * interned, or if several sessions share the same String instance. The elements of a collection
+   * get its name, if an equal name is interned.
    */
   @SuppressWarnings({
     "PMD.StringInstantiation",
     "PMD.UseEqualsToCompareStrings"
   }) // reason: only identity shows that a name is interned
   String displayName(String name) {
+    String collection = CollectionNames.collectionOf(name);
     boolean isConstant =
-        isSharedName.getOrDefault(name, false) || new String(name).intern() == name;
-    return isConstant ? name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX)) : "";
+        collection == null
+            ? isSharedName.getOrDefault(name, false) || new String(name).intern() == name
+            : isConstantCollection.computeIfAbsent(collection, copy -> copy.intern() != copy);
+    String shown = collection == null ? name : collection;
+    return isConstant ? shown.substring(0, Math.min(shown.length(), NAME_LENGTH_MAX)) : "";
   }
 }

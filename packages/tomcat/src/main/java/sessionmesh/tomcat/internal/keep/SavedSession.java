@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.catalina.Manager;
 import org.apache.catalina.session.StandardSession;
+import sessionmesh.tomcat.internal.report.CollectionNames;
 
 /**
  * A session that was read from a file, with a list of the values that could not be restored. It is
@@ -48,7 +49,7 @@ public final class SavedSession extends StandardSession {
   /** Removes an attribute without notifying listeners, and records it as left out. */
   public void leaveOut(String name) {
     Object value = attributes.remove(name);
-    leftOut.add(
-        labels.computeIfAbsent(name, key -> SessionValuesFile.labelOf("\"" + key + "\"", value)));
+    String quoted = "\"" + CollectionNames.forReport(name) + "\"";
+    leftOut.add(labels.computeIfAbsent(name, key -> SessionValuesFile.labelOf(quoted, value)));
   }
 }

@@ -19,7 +19,7 @@ final class Moves {
   private static final int OPEN_MAX = 5;
   private static final String ACTIONS =
       "look look set.x set.y remove.x add.cart add.cart add.basket bind.seat remove.seat"
-          + " set.theme forward error end end end end";
+          + " push.lines push.lines pop.lines set.theme forward error end end end end end";
 
   /** How many requests began to use the session while one on another Tomcat held it. */
   int overlapCount;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -59,6 +60,21 @@ class ReleaseCheckerTest {
             "alreadyUnreadable 1 junk it was written by a later version of session-mesh",
             "done 2"),
         run(reader(prefix, List.of(), false), 10));
+  }
+
+  @Test
+  void countsACollectionOnceForEachSession() throws Exception {
+    for (String id : List.of("one", "two")) {
+      Map<String, byte[]> fields = new HashMap<>();
+      for (String element : List.of("1a2b3c4d5e601-f", "1a2b3c4d5e602-" + id.length())) {
+        for (String field : List.of("a:cart#" + element, "a:cart#" + element + "#value"))
+          fields.put(field, new Sealer(KEYS, true).seal(prefix + id, field, READABLE.get("a:x")));
+      }
+      Clients.create(client, id, fields);
+    }
+    assertEquals(
+        List.of("unreadable 2 cart no key of `keyFile` opens it", "done 2"),
+        run(reader(prefix, List.of(), false), 10).subList(2, 4));
   }
 
   @Test

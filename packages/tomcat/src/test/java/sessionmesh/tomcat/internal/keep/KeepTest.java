@@ -16,11 +16,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.Principal;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.Vector;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import javax.servlet.http.HttpSession;
 import javax.servlet.http.HttpSessionActivationListener;
 import javax.servlet.http.HttpSessionEvent;
 import org.apache.catalina.core.StandardContext;
@@ -29,6 +31,7 @@ import org.apache.catalina.session.StandardSession;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sessionmesh.collections.MeshCollections;
 import sessionmesh.tomcat.internal.attribute.SerializationProbe;
 
 /** The survey and the second file, on the sessions of Tomcat's own Manager. */
@@ -214,6 +217,17 @@ class KeepTest {
     Map<String, String> fields = new TreeMap<>();
     survey().findings.keySet().forEach(each -> fields.put(each.get(1), each.get(each.size() - 1)));
     assertEquals("{a=" + Bean.class.getName() + ".part, b=}", fields.toString());
+  }
+
+  @Test
+  void theSurveyNamesACollectionOnceUnlessItsNameIsComputed() {
+    HttpSession session = add("a", 1).getSession();
+    for (String name : List.of("lines", "of-" + session.getId()))
+      MeshCollections.list(session, name).addAll(List.of(new Bean(this), new Bean(this)));
+    session.setAttribute("view", MeshCollections.list(session, "lines"));
+    assertEquals(
+        "{=1 UNSERIALIZABLE KeepTest, lines=1 UNSERIALIZABLE KeepTest, view=1 THROWS StoredView}",
+        findings());
   }
 
   @Test
