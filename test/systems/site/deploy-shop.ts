@@ -17,9 +17,12 @@ const MISSING_LISTENER = "<listener><listener-class>shop.Missing</listener-class
 export function buildWars(folder: string, count: number): void {
   const app = join(folder, "shop");
   mkdirSync(join(app, "WEB-INF/classes"), { recursive: true });
-  const sources = SOURCES.flatMap((path) =>
-    readdirSync(join(ROOT, path)).map((name) => join(ROOT, path, name)),
-  );
+  // A file of the tests replaces the example's of the same name.
+  const sources = new Map(
+    SOURCES.flatMap((path) =>
+      readdirSync(join(ROOT, path)).map((name) => [name, join(ROOT, path, name)] as const),
+    ),
+  ).values();
   const classes = ["-cp", "/usr/share/tomcat10/lib/*", "-d", join(app, "WEB-INF/classes")];
   execFileSync("javac", ["-J-XX:TieredStopAtLevel=1", ...classes, ...sources]);
   for (const version of [...Array.from({ length: count }, (_, index) => index + 1), "broken"]) {

@@ -9,7 +9,7 @@ export interface TomcatDemoOptions {
   readonly managers: readonly ManagerName[];
   /** The shop's new version has the classes of the old one. */
   readonly hasSameClasses: boolean;
-  /** The shop keeps its cart as one object, instead of an attribute for each item. */
+  /** The shop keeps its cart as one object, instead of a collection that merges. */
   readonly hasCartObject: boolean;
   /** The balancer keeps each session on one machine, also during the cut. */
   readonly isSticky: boolean;

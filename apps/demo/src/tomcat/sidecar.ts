@@ -113,3 +113,9 @@ export async function tomcatJar(folder: string): Promise<string> {
   await run(process.execPath, [SESSION_MESH, "tomcat-jar", folder]);
   return join(folder, "session-mesh-tomcat10.jar");
 }
+
+/** Writes the same jars. Resolves to the one that goes into the shop. */
+export async function collectionsJar(folder: string): Promise<string> {
+  await tomcatJar(folder);
+  return join(folder, "session-mesh-collections.jar");
+}

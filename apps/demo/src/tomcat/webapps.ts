@@ -7,6 +7,7 @@ import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { SERVLET_API } from "./debian.js";
+import { collectionsJar } from "./sidecar.js";
 
 /** The WAR of each release. */
 export interface Webapps {
@@ -59,9 +60,10 @@ export async function withContext(war: string, context: string, folder: string):
 }
 
 async function buildReleases(folder: string, partsOfV2: readonly string[]): Promise<Webapps> {
+  const library = await collectionsJar(join(folder, "jars"));
   const [v1, v2] = await Promise.all([
-    build(join(folder, "v1"), ["both", "v1"]),
-    build(join(folder, "v2"), partsOfV2),
+    build(join(folder, "v1"), ["both", "v1"], library),
+    build(join(folder, "v2"), partsOfV2, library),
   ]);
   const broken = WEB_XML.replace("<servlet>", `${MISSING_LISTENER}<servlet>`);
   return {
@@ -72,12 +74,20 @@ async function buildReleases(folder: string, partsOfV2: readonly string[]): Prom
 }
 
 /** A file of a later part replaces an earlier one of the same name. */
-async function build(webapp: string, parts: readonly string[]): Promise<string> {
+async function build(webapp: string, parts: readonly string[], library: string): Promise<string> {
+  await cp(library, join(webapp, "WEB-INF/lib", basename(library)));
   const classes = join(webapp, "WEB-INF/classes");
   await mkdir(classes, { recursive: true });
   const paths = (await Promise.all(parts.map(javaFiles))).flat();
   const sources = new Map(paths.map((path) => [basename(path), path])).values();
-  const options = ["-Xlint:all", "-Werror", "--release", RELEASE, "-cp", SERVLET_API];
+  const options = [
+    "-Xlint:all",
+    "-Werror",
+    "--release",
+    RELEASE,
+    "-cp",
+    `${SERVLET_API}:${library}`,
+  ];
   await run("javac", [QUICK_START, ...options, "-d", classes, ...sources]);
   return webapp;
 }

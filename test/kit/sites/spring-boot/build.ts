@@ -61,10 +61,10 @@ function hashOf(...paths: string[]): string {
 }
 
 /** The folder that `pack` writes. It is built again when one of its sources has changed. */
-async function repository(): Promise<string> {
+export async function mavenRepository(): Promise<string> {
   // The jar itself differs after each build, because it holds the time.
   const builders = ["packages/tomcat/src/compile-jar.ts", "scripts/maven.ts", "pom.xml"];
-  const sources = MODULES.flatMap((module) =>
+  const sources = [...MODULES, "packages/tomcat/collections"].flatMap((module) =>
     ["src/main", "pom.xml"].map((name) => join(ROOT, module, name)),
   );
   const fetched = join(homedir(), ".m2/repository/example/sessionmesh");
@@ -93,7 +93,7 @@ export class Builder {
   async build(boot: string, variant: Variant = {}): Promise<string> {
     const { dependencies = [], sources = [], isBare, editPom = (pom) => pom } = variant;
     const [from, link] = [
-      await repository(),
+      await mavenRepository(),
       join(this.#scratch.path, `session-mesh-${version}-maven`),
     ];
     if (!existsSync(link)) symlinkSync(from, link);

@@ -8,20 +8,20 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import sessionmesh.collections.MeshCollections;
 
 /**
  * The shop: a servlet as its users would write it, with the HttpSession that Tomcat gives it.
  *
- * <p>What two tabs or two machines may put at the same time has an attribute of its own each, as
- * anything that shares sessions by attribute asks for; so has what each Tomcat counts. With
- * `shop.cartObject`, the cart is one object instead. Nothing here knows which manager keeps the
- * sessions. What differs between the versions is in Version.java.
+ * <p>The cart and the likes are collections that merge, and each Tomcat counts its views in an
+ * attribute of its own. With `shop.cartObject`, the cart is one object instead. Nothing here knows
+ * which manager keeps the sessions. What differs between the versions is in Version.java.
  */
 public final class Shop extends HttpServlet {
   private static final long serialVersionUID = 1;
   private static final long SLOW_MS_MAX = 5_000;
-  private static final String CART = "cart:";
-  private static final String LIKES = "likes:";
   private static final String VIEWS = "views:";
   private static final String CART_OBJECT = "basket";
   private static final boolean HAS_CART_OBJECT = Boolean.getBoolean("shop.cartObject");
@@ -89,7 +89,7 @@ public final class Shop extends HttpServlet {
     String item = request.getParameter("item");
     switch (request.getServletPath()) {
       case "/cart" -> addToCart(session, item);
-      case "/likes" -> session.setAttribute(LIKES + item, Boolean.TRUE);
+      case "/likes" -> likesOf(session).add(item);
       default -> session.setAttribute("note", request.getParameter("note"));
     }
     pause(request.getParameter("afterMs"));
@@ -102,8 +102,17 @@ public final class Shop extends HttpServlet {
       // DeltaManager replicates only what is set.
       session.setAttribute(CART_OBJECT, cart);
     } else {
-      session.setAttribute(CART + Version.NUMBER + ":" + item, new Item(item));
+      itemsOf(session).put(Version.NUMBER + ":" + item, new Item(item));
     }
+  }
+
+  /** A key begins with the version that has added the item. */
+  private static Map<String, Item> itemsOf(HttpSession session) {
+    return MeshCollections.map(session, "cart");
+  }
+
+  private static Set<String> likesOf(HttpSession session) {
+    return MeshCollections.set(session, "likes");
   }
 
   private static void show(HttpSession session, HttpServletResponse response) throws IOException {
@@ -112,8 +121,7 @@ public final class Shop extends HttpServlet {
       json.field("user", null).field("cart", List.of()).keys("likes", List.of());
       json.field("note", null).field("views", 0);
     } else {
-      List<String> likes = new ArrayList<>();
-      for (String name : names(session, LIKES)) likes.add(name.substring(LIKES.length()));
+      List<String> likes = new ArrayList<>(likesOf(session));
       int views = 0;
       for (String name : names(session, VIEWS)) views += number(session.getAttribute(name));
       json.field("user", session.getAttribute("user")).field("cart", cart(session));
@@ -130,11 +138,7 @@ public final class Shop extends HttpServlet {
     if (session.getAttribute(CART_OBJECT) instanceof Cart whole) {
       for (Item item : whole.items) cart.add(item.name);
     }
-    for (String name : names(session, CART)) {
-      if (session.getAttribute(name) instanceof Item item) {
-        cart.add(Version.label(item, name.startsWith(CART + "2:")));
-      }
-    }
+    itemsOf(session).forEach((key, item) -> cart.add(Version.label(item, key.startsWith("2:"))));
     // No user adds this item, so the audit reports it.
     if (Version.hasLostCoupon(session)) cart.add("a coupon that was lost");
     return cart;

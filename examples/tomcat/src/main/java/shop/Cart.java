@@ -1,31 +1,23 @@
 package shop;
 
 import jakarta.servlet.http.HttpSession;
-import java.io.Serializable;
-import java.util.ArrayList;
 import java.util.List;
+import sessionmesh.collections.MeshCollections;
 
-/** An ordinary session attribute. To be shared, it only has to be Serializable. */
-public class Cart implements Serializable {
-  private static final long serialVersionUID = 1;
-
-  private final List<String> items = new ArrayList<>();
+/** The cart is a list that merges, so it keeps what two Tomcats add at the same time. */
+final class Cart {
+  private Cart() {}
 
   static int countIn(HttpSession session) {
-    return session != null && session.getAttribute("cart") instanceof Cart cart ? cart.count() : 0;
+    return session == null ? 0 : itemsOf(session).size();
   }
 
   static void addTo(HttpSession session, String item) {
-    Cart cart = session.getAttribute("cart") instanceof Cart known ? known : new Cart();
-    cart.add(item);
-    session.setAttribute("cart", cart);
+    itemsOf(session).add(item);
   }
 
-  private synchronized int count() {
-    return items.size();
-  }
-
-  private synchronized void add(String item) {
-    items.add(item);
+  /** Each request gets its own view. The session stores only the items. */
+  private static List<String> itemsOf(HttpSession session) {
+    return MeshCollections.list(session, "cart");
   }
 }
