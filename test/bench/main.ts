@@ -5,6 +5,7 @@ import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "../kit/sources.js";
 import { cartsBench } from "./carts.bench.js";
+import { collectionsBench } from "./collections.bench.js";
 import { eventsBench } from "./events.bench.js";
 import { type Column, COLUMNS } from "./events/columns.js";
 import { expiryBench } from "./expiry.bench.js";
@@ -49,6 +50,7 @@ const published: Record<string, Part> = {
   tomcat: () => tomcatBench(crowd()),
   spring: async (redis) => (redis ? springBench(crowd(), redis) : []),
   "tomcat-peak": () => tomcatPeakBench(crowd()),
+  collections: () => collectionsBench(sized(2_000)),
   "lost-logins": () => lostLoginsBench(sized(300)),
   express: async (redis) => (redis ? expressBench(crowd(), redis) : []),
   list: async (redis) => (redis ? listBench(share(), redis) : []),

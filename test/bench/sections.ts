@@ -66,6 +66,16 @@ function listTable(runs: readonly Run[]): string {
   ]);
 }
 
+function collectionsTable(runs: readonly Run[]): string {
+  return markdownTable([
+    ["processor time of a page that", "`MeshCollections.list`", "`ArrayList`", "ratio"],
+    ...runs[0]!.results.map(({ name }) => {
+      const [ours = 0, theirs = 0] = medians(runs, name);
+      return [name.replace("get(i)", "`$&`"), ...inMs(runs, name), figure(ours / theirs)];
+    }),
+  ]);
+}
+
 function nodesTable(runs: readonly Run[]): string {
   const sizes = [2, 5, 10, 20];
   const row = (divisor: (size: number) => number) =>
@@ -126,6 +136,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
   tomcat: withTable("Tomcat", tableOf),
   spring: withTable("Spring Boot", tableOf),
   "tomcat-peak": { heading: "A peak, and a large attribute", tables: peakTables },
+  collections: withTable("Java collections", collectionsTable),
   express: withTable("Express", tableOf),
   list: withTable("A list in the session", listTable),
   nodes: withTable("More nodes", nodesTable),

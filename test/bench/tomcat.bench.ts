@@ -36,11 +36,15 @@ interface SetUp {
 }
 
 /** Starts the sites, and ends them all. */
-class Sites {
+export class Sites {
   readonly #factory = new TomcatFactory("10");
   readonly #stops: (() => Promise<unknown>)[] = [() => this.#factory.close()];
 
-  constructor(readonly options: SiteOptions = {}) {}
+  /** `app` is a folder of test/systems/tomcat/java. */
+  constructor(
+    readonly options: SiteOptions = {},
+    readonly app = "site",
+  ) {}
 
   async ours(checkout: string): Promise<Site> {
     const factory = new TomcatFactory("10", managerOf(checkout));
@@ -107,7 +111,7 @@ class Sites {
       }),
     };
     writeBase(join(base, "conf"), files, 0o600);
-    cpSync(this.#factory.compiledApp("site"), join(base, "webapps/ROOT"), { recursive: true });
+    cpSync(this.#factory.compiledApp(this.app), join(base, "webapps/ROOT"), { recursive: true });
     const path = [...jars, ...tomcatLibraries("10")].join(":");
     const tomcat = new Program("java", [...JAVA, "-cp", path, ...catalinaArguments(base)]);
     this.#stops.push(() => tomcat.stop());
@@ -116,7 +120,7 @@ class Sites {
   }
 }
 
-function hasTomcat(): boolean {
+export function hasTomcat(): boolean {
   const missing = missingFor("10");
   if (missing !== undefined) console.warn(`Tomcat is left out: ${missing}`);
   return missing === undefined;

@@ -63,6 +63,8 @@ export interface Tomcat {
   kill(): Promise<void>;
 }
 
+const COLLECTIONS = join(ROOT, "packages/tomcat/dist/jars/session-mesh-collections.jar");
+
 /** Favours start-up time, because a test makes few requests. */
 const QUICK_START = ["-XX:TieredStopAtLevel=1", "-Xmx192m", "-XX:+UseSerialGC"];
 
@@ -158,6 +160,7 @@ export class TomcatFactory {
     if (existsSync(app)) return app;
     this.#compile(join(SOURCES, name), `${name}/WEB-INF/classes`);
     cpSync(join(SOURCES, name, "web.xml"), join(app, "WEB-INF/web.xml"));
+    if (name === "collections") cpSync(COLLECTIONS, join(app, "WEB-INF/lib/collections.jar"));
     return app;
   }
 
@@ -243,7 +246,7 @@ export class TomcatFactory {
         writeFileSync(file, this.#release === "9" ? text.replaceAll("jakarta.", "javax.") : text);
         return file;
       });
-    const path = [this.jar, ...jarsOf(this.#release)].join(":");
+    const path = [this.jar, COLLECTIONS, ...jarsOf(this.#release)].join(":");
     const quickly = QUICK_START.map((flag) => `-J${flag}`);
     const javac = spawnSync("javac", [...quickly, "-nowarn", "-d", out, "-cp", path, ...files], {
       encoding: "utf8",
