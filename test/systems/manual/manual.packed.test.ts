@@ -144,7 +144,7 @@ async function searchAndOpenVisualizer(page: Page, url: string): Promise<void> {
   expect(await page.getByText("Show my cluster").count()).toBe(0);
 
   const opened = page.waitForEvent("popup");
-  await page.getByRole("link", { name: "store each item" }).click();
+  await page.getByRole("link", { name: "use a collection that merges" }).click();
   await (await opened).locator("main #a-collection-that-merges").waitFor();
   await (await opened).close();
   await page.getByRole("link", { name: "Manual" }).click();

@@ -192,7 +192,7 @@ export function attribute(): Slide {
     figure: { ...figure, rule: "One value: keep the higher clock" },
     links: [
       {
-        text: "Remedy: store each item in its own attribute",
+        text: "Remedy: use a Java collection that merges",
         page: "tomcat-application",
         anchor: "a-collection-that-merges",
       },

@@ -18,7 +18,7 @@ export function CartNote(properties: {
         target="_blank"
         rel="noreferrer"
       >
-        store each item in its own attribute
+        use a collection that merges
       </a>
       .{" "}
       {isMerged && (
