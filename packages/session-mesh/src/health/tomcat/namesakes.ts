@@ -1,6 +1,4 @@
 /** Collects the fingerprints of the running applications that share their sessions with one. */
-import type { Signalling } from "../../transports/signalling.js";
-import { PeerQuestions } from "../peer-questions.js";
 import type { NamedFacts } from "./tomcat-facts.js";
 
 /** So many of one machine fit into a signal. */
@@ -14,16 +12,32 @@ export interface Namesake {
   readonly fingerprint: string;
 }
 
+/**
+ * A node of 0.20 takes this for a list without a session's name, and at once answers with an empty
+ * list. It would ignore any other new question, and each start would wait for its deadline.
+ */
+export type NamesakeQuestion = [{ readonly scope: string }];
+
+type Ask = (peer: string, question: NamesakeQuestion) => Promise<Namesake[] | undefined>;
+
+export function isNamesakeQuestion(question: readonly unknown[]): question is NamesakeQuestion {
+  return typeof question[0] === "object";
+}
+
 /** Asks the peers, and answers them. Fingerprints are too long for the report of a whole machine. */
 export class Namesakes {
   readonly #node: string;
   readonly #facts: () => readonly NamedFacts[];
-  readonly #questions: PeerQuestions<string>;
+  readonly #ask: Ask;
 
-  constructor(signalling: Signalling, facts: () => readonly NamedFacts[]) {
-    this.#node = signalling.name;
+  constructor(node: string, facts: () => readonly NamedFacts[], ask: Ask) {
+    this.#node = node;
     this.#facts = facts;
-    this.#questions = new PeerQuestions(signalling, (scope) => this.#local(scope));
+    this.#ask = ask;
+  }
+
+  answer([{ scope }]: NamesakeQuestion): Namesake[] {
+    return this.#local(scope);
   }
 
   /**
@@ -31,9 +45,7 @@ export class Namesakes {
    * Tomcat is left out, because what runs there is a parallel version, or is being replaced.
    */
   async besides(base: string, scope: string, peers: readonly string[]): Promise<Namesake[]> {
-    const answers = await Promise.all(
-      peers.map((peer) => this.#questions.ask<Namesake[]>(peer, scope)),
-    );
+    const answers = await Promise.all(peers.map((peer) => this.#ask(peer, [{ scope }])));
     return [...this.#local(scope, base), ...answers.flatMap((answer) => answer ?? [])];
   }
 

@@ -28,8 +28,13 @@ test.each([
 });
 
 test.each<[string, string, string, boolean]>([
-  ["half of the names stay", of("", ...classes(0, 20)), of("", ...classes(10, 30)), false],
-  ["fewer stay", of("", ...classes(0, 20)), of("", ...classes(11, 31)), true],
+  ["a quarter of the names stay", of("", ...classes(0, 20)), of("", ...classes(15, 35)), false],
+  ["fewer stay", of("", ...classes(0, 20)), of("", ...classes(16, 36)), true],
+  ["a quarter and the title stay", of("A", ...classes(0, 20)), of("A", ...classes(15, 35)), false],
+  ["half stay, but not the title", of("A", ...classes(0, 20)), of("B", ...classes(10, 30)), false],
+  ["fewer stay, and not the title", of("A", ...classes(0, 20)), of("B", ...classes(11, 31)), true],
+  ["five stay, but not the title", of("A", ...classes(0, 5)), of("B", ...classes(0, 6)), false],
+  ["four stay, and not the title", of("A", ...classes(0, 4)), of("B", ...classes(0, 6)), true],
   ["the application grows", of("", ...classes(0, 12)), of("", ...classes(0, 300)), false],
   ["its title changes", of("Shop", ...classes(0, 10)), of("Store", ...classes(0, 10)), false],
   ["a title was copied", of("Shop", ...classes(0, 10)), of("Shop", ...classes(10, 20)), true],

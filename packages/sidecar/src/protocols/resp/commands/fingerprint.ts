@@ -13,8 +13,11 @@ const WORDS_MAX = 16;
 /** A larger application keeps its lowest hashes, which are a random sample of its names. */
 const NAMES_MAX = 400;
 
-/** So many names in both applications overrule their display names. */
+/** So many names in both applications overrule equal display names. */
 const MANY_NAMES = 10;
+
+/** So many shared names can overrule different display names. Any two may share `index` and `login`. */
+const SHARED_NAMES_MIN = 5;
 
 /** Fewer names tell nothing, because one release can rename them all. */
 const NAMES_MIN = 3;
@@ -88,11 +91,12 @@ export function sharedNames(one: string, other: string): { shared: number; of: n
 
 /** Whether two fingerprints show different applications. */
 export function areStrangers(one: string, other: string): boolean {
-  const names = sharedNames(one, other);
+  const { shared, of } = sharedNames(one, other);
   const words = overlapOf(parse(one).words, parse(other).words);
   // "Acme Shop" may be a release of "Shop", but not of "Acme Staff".
-  if (names.of < MANY_NAMES && words.of > 0) return words.shared < words.of;
-  return names.of >= NAMES_MIN && names.shared < names.of / 2;
+  if (words.shared < words.of) return shared < Math.max(SHARED_NAMES_MIN, of / 2);
+  if (of >= MANY_NAMES) return shared < of / 4;
+  return words.of === 0 && of >= NAMES_MIN && shared < of / 2;
 }
 
 /**

@@ -112,6 +112,35 @@ class NamesakeTest {
   }
 
   @Test
+  void refusalFailsHealthChecksUnlessAnotherApplicationRuns() throws Exception {
+    startShop(null);
+    Server staff = start(staff(), null, DEFAULTS);
+    String ready = staff.url(Server.READY);
+    Browser.Page refused = user.get(ready);
+    assertEquals(503, refused.status());
+    assertEquals("not ready: the application failed to start", refused.text().trim());
+
+    StandardContext wiki = staff.add("/wiki");
+    until("Tomcat is ready", () -> user.get(ready).status() == 200);
+    wiki.setPrivileged(true);
+    assertEquals(503, user.get(ready).status());
+
+    staff.tomcat.getHost().removeChild(staff.context(""));
+    until("Tomcat is ready", () -> user.get(ready).status() == 200);
+  }
+
+  @Test
+  void strangerThatWasUnknownAtTheStartIsLoggedLater() throws Exception {
+    Link link = new Link();
+    Server shop = start(shop(), null, Site.behind(link, "fail"));
+    Server staff = start(staff(), null, DEFAULTS);
+    link.leadTo(shop.sidecar.port);
+    logs.await("on " + nodeOf(staff) + " differs");
+    assertTrue(runs(shop));
+    assertTrue(runs(staff));
+  }
+
+  @Test
   void displayNameTellsSmallApplicationsApart() throws Exception {
     startShop("Shop 1.0");
     assertFalse(runs(start(shop(), "Staff 1.0", DEFAULTS)));

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.catalina.Context;
 import org.apache.catalina.LifecycleException;
@@ -21,6 +22,9 @@ import sessionmesh.tomcat.internal.sidecar.ReportClient.Comparison;
 public final class NamesakeCheck {
   private static final Log LOG = LogFactory.getLog(NamesakeCheck.class);
 
+  /** By then a new sidecar has found its peers, and a simultaneous start has been reported. */
+  private static final long REPEAT_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final Context context;
   private final String displayName;
   private final List<String> files;
@@ -30,6 +34,8 @@ public final class NamesakeCheck {
   private String name;
   private Supplier<Optional<Comparison>> question;
   private String fingerprint;
+  private long askedAtNanos;
+  private boolean isSettled;
 
   /**
    * For an application whose framework knows its files.
@@ -65,11 +71,16 @@ public final class NamesakeCheck {
   }
 
   /**
-   * Returns the facts by which later applications are compared with this one. If the start got no
-   * answer, it asks again, but then only logs a stranger: users may have logged in by now.
+   * Returns the facts by which later applications are compared with this one. It asks until it has
+   * an answer, and once more later. It only logs a stranger: users may have logged in by now.
    */
   public List<Object> facts() {
-    if (question != null && fingerprint == null) ask().ifPresent(LOG::error);
+    boolean isLast = fingerprint != null && System.nanoTime() - askedAtNanos >= REPEAT_AFTER_NANOS;
+    if (!isSettled && question != null && (fingerprint == null || isLast)) {
+      Optional<String> problem = ask();
+      problem.ifPresent(LOG::error);
+      isSettled = isLast || problem.isPresent();
+    }
     return fingerprint == null
         ? Collections.emptyList()
         : Arrays.asList("fingerprint", fingerprint);
@@ -77,6 +88,7 @@ public final class NamesakeCheck {
 
   private Optional<String> ask() {
     Optional<Comparison> answer = question.get();
+    askedAtNanos = System.nanoTime();
     answer.ifPresent(it -> fingerprint = it.fingerprint);
     return answer
         .filter(it -> !it.stranger.isEmpty())
