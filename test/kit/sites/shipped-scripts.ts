@@ -8,8 +8,13 @@ export const INSTALLED = "/usr/lib/session-mesh/deploy";
 
 export const inClone = (text: string): string => text.replaceAll(INSTALLED, join(ROOT, "deploy"));
 
-/** A substitute for ssh ignores the login that runs nothing, so its site gets only a local lock. */
-const PRELUDES: Readonly<Record<string, string>> = { ssh: '[ "$1 $2" != "-v -N" ] || exit 0' };
+/**
+ * A substitute for ssh ignores the login that runs nothing, so its site gets only a local lock. It
+ * also ignores the long lines of `unlessForced`. test/systems/rollout tries both with a real sshd.
+ */
+const PRELUDES: Readonly<Record<string, string>> = {
+  ssh: '[ "$1 $2" != "-v -N" ] && [ ${#2} -lt 100000 ] || exit 0',
+};
 
 /** Writes shell scripts that stand in for programs, and returns a PATH that finds them first. */
 export function writeTools(folder: string, tools: Readonly<Record<string, string>>): string {

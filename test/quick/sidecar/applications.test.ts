@@ -55,6 +55,36 @@ test("status claims only what was reported, and fails for an application only if
   expect(await a.status("shop")).toMatch(/^0 No problem found: .* \/shop serves on a and b\./);
 });
 
+test.each([
+  ["three sessions have failed", "900 90 900 90 1:0 2:900 3:59000", true],
+  ["only two have", "900 90 900 90 1:0 2:900", false],
+  ["the failures have ended", "900 90 900 90 1:0 2:61000 3:62000", false],
+  ["a busy site fails now and then", "90000 900 1000 9 1:0 2:0 3:0", false],
+  ["the fact is damaged", "900 many", false],
+])("if %s, status names the application as failing: %j, %s", async (_, answers, isNamed) => {
+  const [a, b] = await twoMachines();
+  await Promise.all([a, b].map((it) => it.report("/shop", "serving")));
+  await b.redis.call("MESH.FACTS", "/shop", "answers", answers);
+  expect(await a.status()).toMatch(
+    isNamed
+      ? /^0 \/shop fails requests.*on b has answered 90 of its users' last 900/s
+      : /^0 No problem/,
+  );
+});
+
+test("status notes a Tomcat that only a monitor checks, and it counts as no substitute", async () => {
+  const [a, b] = await twoMachines();
+  for (const [machine, checker] of [
+    [a, "haproxy"],
+    [b, "other"],
+  ] as const) {
+    await machine.report("/shop", "serving");
+    await machine.redis.call("MESH.FACTS", "/shop", "checker", checker);
+  }
+  expect(await a.status()).toContain("do not reach the Tomcat on b, and only a monitor asks it");
+  expect(servedOnlyBy(clusterStateOf(await a.inspector.cluster()), "a")).toEqual(["/shop"]);
+});
+
 test("status notes stopped health checks once per Tomcat, and the sidecar reminds that Tomcat", async () => {
   const [a, b] = await twoMachines();
   const names = ["/shop", "/wiki"];

@@ -47,7 +47,7 @@ async function roll(site: string, variables: object = {}, words = ["restart", "i
   const hosts = await Promise.all(site.split(" ").map(hostThat));
   const folder = tempFolder();
   const PATH = writeTools(folder, {
-    ssh: '[ "$1" = -G ] || echo "$1: $2;"; [ "$2" != fail ]',
+    ssh: '[ "$1" = -G ] || echo "$2;"; [ "$2" != fail ]',
     sleep: '[ "$1" = 1 ] || echo "pause $1;"',
     // The last option holds.
     curl: `exec /usr/bin/curl "$@" ${site.includes("hangs") ? "-m 3" : ""}`,
@@ -127,13 +127,15 @@ test("does not wait out the time for an application that Tomcat reports as faile
 test.each([
   ["Unit tomcat1.service not found.", 5, /The exit code is 5\.$/],
   ["sudo: a password is required", 1, /sudo has refused.* password\.$/],
-  ["ada@a: Permission denied (publickey).", 255, /refused the login.* key\.$/],
-  ["Host key verification failed.", 255, /known_hosts\.$/],
-  ["ssh: connect to host a port 22: No route to host", 255, /off out of hosts.*interrupted\.$/],
+  ["ada@a: Permission denied (publickey).", 255, /refused the login.* key\. .*on no host\.$/],
+  ["Host key verification failed.", 255, /known_hosts\. .*on no host\.$/],
+  ["ssh: connect to host a port 22: No route to host", 255, /off out of hosts.*on no host\.$/],
+  ["Cannot execute command-line and remote command.", 255, /RemoteCommand.*on no host\.$/],
+  ["kex_exchange_identification: Connection closed by remote host", 255, /jump.*on no host\.$/],
   ["Connection to a closed by remote host.", 255, /lost its connection.*still be running there\.$/],
 ])("names the cause if the command fails with %j", async (message, code, cause) => {
   const output = await roll("200 200", {}, ["it"], { ssh: `echo '${message}' >&2; exit ${code}` });
-  expect(output).toContain(`1 ${message} Stopped, because the command failed on a.`);
+  expect(output).toContain(`1 a: ${message} Stopped, because the command failed on a.`);
   expect(output).toMatch(cause);
 });
 
@@ -172,30 +174,39 @@ test("gives the whole command to sudo, as it is", async () => {
   };
   const words = [`echo "it's $WHO" && echo "$WHO;"`];
   expect(await roll("200 200", { sudo: true }, words, tools)).toBe(
-    `0${" it's root root; pause 6;".repeat(2)}`,
+    `0${["a", "b"].map((it) => ` ${it}: it's root ${it}: root; pause 6;`).join("")}`,
   );
 });
 
 test("asks the address that ssh's configuration has for a name that DNS lacks", async () => {
-  const page = `:${(await hostThat("200")).split(":")[1]}/`;
+  const [one, two] = await Promise.all(["200", "200"].map(hostThat));
   const config = join(tempFolder(), "config");
-  writeFileSync(config, "Host web-*\n  HostName 127.0.0.1\n");
+  writeFileSync(config, `Host web-1 twin\n  HostName ${one}\nHost web-2\n  HostName ${two}\n`);
   const tools = {
-    ssh: `[ "$1" != -G ] || exec /usr/bin/ssh -F '${config}' "$@"; echo "$1: $2;"`,
+    ssh: `[ "$1" != -G ] || exec /usr/bin/ssh -F '${config}' "$@"; echo "$2;"`,
     // As without DNS, but no question leaves this machine.
     curl: 'case "$*" in *127.0.0.1*) exec /usr/bin/curl "$@" ;; esac; exit 6',
   };
-  expect(await roll("off", { hosts: "web-1 ada@web-2", page }, ["restart"], tools)).toBe(
+  expect(await roll("off", { hosts: "web-1 ada@web-2" }, ["restart"], tools)).toBe(
     "0 web-1: restart; pause 6; ada@web-2: restart; pause 6;",
   );
-  expect(await roll("off", { hosts: "web-1 other", page }, ["restart"], tools)).toMatch(
+  expect(await roll("off", { hosts: "web-1 other" }, ["restart"], tools)).toMatch(
     /^1 Stopped, because the name in http:..other\S+ cannot be resolved/,
   );
+  expect(await roll("off", { hosts: "web-1 twin" }, ["restart"], tools)).toMatch(
+    /^1 Stopped, because one server answers for both web-1 and twin.*on no host\.$/,
+  );
+});
+
+test("runs nothing if two names lead to one address", async () => {
+  const host = await hostThat("200");
+  const hosts = `${host} ${host.replace("127.0.0.1", "localhost")}`;
+  expect(await roll("off", { hosts })).toMatch(/^1 Stopped, because one server answers for both/);
 });
 
 test("does not take the end of ssh's tunnel for a host that hangs", async () => {
   const [first, hung, tunnel] = await Promise.all(["200", "hangs", "200"].map(hostThat));
-  const ssh = `[ "$1" != -G ] || exec echo hostname ${tunnel}; echo "$1: $2;"`;
+  const ssh = `[ "$1" != -G ] || exec echo hostname ${tunnel}; echo "$2;"`;
   expect(await roll("hangs", { hosts: `${first} ${hung}` }, ["restart"], { ssh })).toMatch(
     /^1 Stopped, because only \S+ serves.*in time/,
   );
@@ -229,7 +240,7 @@ describe("with reboots", () => {
   const rebooting = (code: number, newId = "$((100 + tries / 5))") => ({
     ssh: `while [ "$1" = -o ]; do shift 2; done
       file="$HOME/tries-$1"
-      if [ "$2" != cat ]; then echo "$1: $2;"; echo 0 >"$file"; exit ${code}; fi
+      if [ "$2" != cat ]; then echo "$2;"; echo 0 >"$file"; exit ${code}; fi
       tries=0
       [ ! -e "$file" ] || { tries=$(($(cat "$file") + 1)); echo $tries >"$file"; }
       case $tries in 3 | 4) exit 255 ;; esac
@@ -374,6 +385,12 @@ describe("with Tomcats that tell their state", () => {
     );
   });
 
+  test("it runs nothing if one Tomcat answers at two addresses", async () => {
+    expect(await rollOver([`${WELL} server=1`, `${WELL} server=1`], false)).toMatch(
+      /^1 \[\] .*one server/,
+    );
+  });
+
   test("it stops if a servlet fails, even beside one that has always failed", async () => {
     const site = [`${WELL} loaded=2 unloaded=3|${WELL} unloaded=2 unloaded=3`, WELL];
     expect(await rollOver(site, false)).toMatch(
@@ -408,6 +425,12 @@ describe("with Tomcats that tell their state", () => {
     ["a partition that the command causes", [`${WELL}|${CUT}`, WELL], "a", "no peer on: a."],
     ["a maintenance of the second host", [WELL, OUT], "", "checks only a"],
     ["a maintenance of the first host", [OUT, WELL], "", "checks only b"],
+    [
+      "a maintenance that a monitor hides",
+      [`${WELL} checker=haproxy`, `${WELL} checker=other`],
+      "",
+      "checks only a",
+    ],
     ["a maintenance of two hosts", [OUT, WELL, OUT], "", "stopped on: a c."],
     ["a drain in HAProxy", [`${WELL} balancer=alone`, WELL], "", "uses only one of a b"],
     ["a host that the balancer does not take back", [`${WELL}|${OUT}`, WELL], "a", "only b"],

@@ -20,6 +20,6 @@ test("a roll survives a command that overwrites and removes its package", async 
   const program = new Program("sh", ["-ec", script], { cwd, env: { PATH } });
   expect([await program.exited, program.output]).toEqual([
     0,
-    "compose --env-file none up\n".repeat(2),
+    hosts.map((host) => `${host}: compose --env-file none up\n`).join(""),
   ]);
 });

@@ -12,6 +12,7 @@ import {
 } from "../../kit/sites/shipped-scripts.js";
 
 const WELL = "serving=a";
+const LOCAL_LOCK = /The lock for .* is only local.*\r?\n/;
 
 /**
  * Each host is its facts before the command, and after "|" those after it. The digests that begin
@@ -37,7 +38,7 @@ async function openSite(site = [WELL, WELL], settings = "app=/shop", tools: obje
   writeFileSync(join(cwd, "shop.war"), "release");
   const PATH = writeTools(join(cwd, "tools"), {
     "session-mesh": siteCommand(cwd, `hosts=${hosts.join(" ")}\n${settings}`),
-    ssh: 'touch "$1"; echo "$1: $2"',
+    ssh: 'touch "$1"; echo "$2"',
     scp: ":",
     sleep: '[ "$1" = 1 ] || echo "pause $1"',
     ...tools,
@@ -49,7 +50,7 @@ async function openSite(site = [WELL, WELL], settings = "app=/shop", tools: obje
     const program = start(line, variables);
     const text = `${await program.exited} ${program.stdout}${program.stderr}`;
     const named = hosts.reduce((all, host, index) => all.replaceAll(host, "ab"[index]!), text);
-    return named.trim().replaceAll(/\r?\n/g, "; ");
+    return named.replace(LOCAL_LOCK, "").trim().replaceAll(/\r?\n/g, "; ");
   };
   return { cwd, hosts, asked, start, run };
 }
@@ -76,7 +77,7 @@ test("roll passes its command's flags on, and leaves the rest of a piped job alo
   const { run } = await openSite([WELL], "app=/shop", { ssh: 'echo "$2"; cat' });
   const job = "session-mesh roll --pause 9 it --force -v --help -- x\necho rest";
   expect(await run(`echo '${job}' | bash`)).toMatch(
-    /^0 it --force -v --help -- x; pause 9; rest; Only a/,
+    /^0 a: it --force -v --help -- x; pause 9; rest; Only a/,
   );
 });
 
@@ -180,7 +181,7 @@ test("deploy changes no host if a later one is off, and begins with it if it onl
 
 test("deploy changes no host if a later one has a sidecar, but no Tomcat and no proxy", async () => {
   const stopped = `127.0.0.1:${await freePort()}`;
-  const ssh = `[ "$1" != ${stopped} ] && echo "$1: $2"`;
+  const ssh = `[ "$1" != ${stopped} ] && echo "$2"`;
   const { run, hosts } = await openSite([`${WELL} peers=2`, `${WELL} peers=2`], undefined, { ssh });
   expect(await run(`session-mesh deploy --hosts '${hosts.join(" ")} ${stopped}' shop.war`)).toMatch(
     /^1 Beginning.*; a: not changed; b: not changed; Stopped, because the deploy failed on/,
@@ -200,7 +201,7 @@ test("Ctrl-C ends a roll, and the calling shell with it", async () => {
   const { run } = await openSite(undefined, undefined, { sleep: "kill -INT 0" });
   const words = atTerminal('bash -c "session-mesh roll it; echo went on"');
   expect(await run(`script ${words.map((word) => `'${word}'`).join(" ")} </dev/null`)).toMatch(
-    /^130 The lock .*; \[1.2\] a: checking.*; ; Interrupted\.; The command has run on: a$/,
+    /^130 \[1.2\] a: checking.*; ; Interrupted\.; The command has run on: a$/,
   );
 });
 
@@ -218,3 +219,11 @@ test.each([
     expect(hosts.filter((host) => existsSync(join(cwd, host)))).toHaveLength(count);
   },
 );
+
+test("a roll that is the first process of a container ends at SIGTERM", async () => {
+  const { run, cwd, hosts } = await openSite(undefined, undefined, {
+    sleep: "kill 1; /bin/sleep 2",
+  });
+  expect(await run("unshare --pid --fork session-mesh roll it")).toMatch(/^143 a: it; Interrupted/);
+  expect(existsSync(join(cwd, hosts[1]!))).toBe(false);
+});

@@ -49,6 +49,17 @@ test("of two jobs that start together, exactly one runs", async () => {
   expect(site.ran()).toEqual(["x", "x"]);
 });
 
+test("the holder of another host's lock is not blamed, even if its process can be seen", async () => {
+  const site = await SshSite.start();
+  const [a, b] = site.hosts;
+  const jobs = [a, b].map((host) => site.job(`for-${host}`, ["roll", "--hosts", host, WAITING]));
+  await until("both rolls have begun", () => site.ran().join() === "x,x");
+  for (const [at, host] of site.hosts.entries()) {
+    const output = await site.run("third", ["roll", "--hosts", host, MARK]);
+    expect(output).toContain(`(process ${jobs[at]!.child.pid})`);
+  }
+});
+
 test("the lock ends with a command that is killed", async () => {
   const site = await SshSite.start();
   (await startWaitingRoll(site)).child.kill("SIGKILL");
@@ -76,13 +87,12 @@ test("a key's forced command runs only for the roll itself, under a local lock",
   expect([await first.exited, first.stderr, site.ran()]).toEqual([0, "", ["x", "x"]]);
 });
 
-test("sshd's ForceCommand runs for the lock on one host only, and never on the last that serves", async () => {
+test("the lock never triggers sshd's ForceCommand, which no client can see", async () => {
   const site = await SshSite.start([1, 2].map(() => ({ sshd: `ForceCommand ${MARK}` })));
-  expect(await site.run("one", ["roll", "restart"])).toBe("0");
-  expect(site.ran()).toEqual(["xx", "x"]);
+  expect([await site.run("one", ["roll", "restart"]), site.ran()]).toEqual(["0", ["x", "x"]]);
   site.down.add(site.hosts[1]);
-  expect(await site.run("one", ["roll", "--wait", "1", "restart"])).toMatch(/^1 .*only a serves/);
-  expect(site.ran()[0]).toBe("xx");
+  expect(await site.run("one", ["roll", "restart"])).toMatch(/^1 .*only a serves/);
+  expect(site.ran()).toEqual(["x", "x"]);
 });
 
 test("a jump host's forced command does not cost the host behind it its lock", async () => {

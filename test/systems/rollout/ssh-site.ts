@@ -15,7 +15,7 @@ import { onTestFinished } from "vitest";
 import { freePort, Program, tempFolder } from "../../kit/index.js";
 import { siteCommand, writeTools } from "../../kit/sites/shipped-scripts.js";
 
-const UID = 61_234;
+export const UID = 61_234;
 const ADDRESSES = ["127.0.0.5", "127.0.0.6"] as const;
 
 export interface HostOptions {

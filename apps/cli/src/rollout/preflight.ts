@@ -17,7 +17,7 @@ import { awaitTurn, textOf } from "./obstacles.js";
 import { addressOf } from "./ssh.js";
 import { Stop } from "./progress.js";
 import type { Site } from "./site-file.js";
-import { askHost, questionOf, situationAt } from "./survey.js";
+import { askHost, questionOf, situationAt, twinsIn } from "./survey.js";
 
 /** A site before a deploy. */
 interface View {
@@ -72,15 +72,14 @@ async function viewOfSidecar(
   { hosts }: Site,
   name: string,
 ): Promise<(View & { readonly isComplete: boolean }) | undefined> {
-  const [local] = (await findLocalNodes()).nodes;
-  const cluster = local && (await askCluster(local.target).catch(() => undefined));
+  const cluster = await askLocalCluster();
   if (!cluster) return undefined;
   const state = clusterStateOf(cluster);
   const nodes = await Promise.all(hosts.map((host) => nodeOf(host, cluster)));
   const rows = nodes.flatMap(
     (node) => state.rows.find((row) => row.name === name && row.node === node) ?? [],
   );
-  // A sidecar of 0.19 does not tell whether health checks are regular.
+  // Without regular checks, only Tomcat may know that they have stopped.
   const isTold = rows.some(({ checkIntervalMs }) => checkIntervalMs !== undefined);
   const [first, ...later] = rows;
   // Only a request tells a stopped application, which a deploy replaces, from a stopped Tomcat.
@@ -92,6 +91,12 @@ async function viewOfSidecar(
     silent: hosts.filter((_, index) => ["gone", "unknown"].includes(rows[index]!.state)),
     isComplete: isTold && !hasGone,
   };
+}
+
+/** Undefined unless this machine has a sidecar that answers. */
+export async function askLocalCluster(): Promise<ClusterReport | undefined> {
+  const [local] = (await findLocalNodes()).nodes;
+  return local && askCluster(local.target).catch(() => undefined);
 }
 
 async function nodeOf(host: string, { members }: ClusterReport): Promise<string | undefined> {
@@ -109,6 +114,13 @@ async function nodeOf(host: string, { members }: ClusterReport): Promise<string 
 async function viewByHttp({ hosts, site, port }: Site, app: string): Promise<View> {
   const question = questionOf({ app, ...(site && { site }), ...(port && { port }) });
   const states = await Promise.all(hosts.map((host) => askHost(host, question)));
+  // One server answers for several hosts, so the answers say nothing about any of them.
+  if (twinsIn(states))
+    return {
+      situation: { here: { name: hosts[0]!, state: "down" }, others: [] },
+      off: [],
+      silent: [],
+    };
   const peers = states.flatMap(({ main }) => main.peers ?? []);
   const lacksMachine = peers.length > 0 && Math.max(...peers) < hosts.length - 1;
   const silent = states.filter(({ hasFacts, verdict }) => !hasFacts && verdict === "down");

@@ -1,23 +1,26 @@
 import { expect, test } from "vitest";
 import type { History } from "../tomcat/release/history.js";
-import { type HostHistory, lastDeployed, planRollback } from "./rollback-plan.js";
+import { type HostHistory, lastDeployed, planEarlier, planRollback } from "./rollback-plan.js";
 
 const release = (name: string) => ({ name, sha256: name, file: `/${name}` });
 
-/** Each host is CURRENT/PREVIOUS, with ! if its last deploy was undone, or - without a WAR. */
+/** Each host is CURRENT/PREVIOUS, with ! if its last deploy was undone, ?! if it failed, or - without a WAR. */
 function plan(site: string): string {
   const hosts = site.split(" ").map((word, index): HostHistory => {
-    const [current = "", previous] = word.replace("!", "").split("/");
+    const [current = "", previous] = word.replace(/\??!/, "").split("/");
     const history = {
       name: "/shop",
       app: "/shop",
       current: release(current),
       previous: previous ? release(previous) : undefined,
       isUndone: word.endsWith("!"),
+      isPreviousEarlier: word.endsWith("?!"),
       changedAtMs: 1,
     };
     return ["abc"[index]!, word === "-" ? undefined : history];
   });
+  const earlier = planEarlier(hosts);
+  if (earlier) return `only names ${earlier.to.name}`;
   try {
     const { from, to, hosts: changed } = planRollback("/shop", hosts);
     return `${from.name} to ${to.name} on ${changed.map(({ host }) => host).join(" ")}`;
@@ -39,9 +42,10 @@ test.each([
 });
 
 test.each([
-  ["a rollback", "1/2! 1/2!", /undone already/],
-  ["the rollback of half a deploy", "2/3! 2/1", /undone already/],
-  ["a deploy that the first host undid", "2/1! 2/1", /undone already/],
+  ["a rollback", "1/2! 1/2!", /undone already.*older WAR\.$/],
+  ["the rollback of half a deploy", "2/3! 2/1", /undone already.*b keeps 1 as \/1/],
+  ["a deploy that the first host undid", "2/1! 2/1", /only names 1/],
+  ["a deploy that the only host undid", "2/1?!", /only names 1/],
   ["different earlier releases", "3/2 3/1", /no single.*a has 3, and had 2.*b has 3, and had 1/],
   ["two ways back", "1/2 2/1", /no single/],
   ["three releases", "3/1 2/1", /no single/],

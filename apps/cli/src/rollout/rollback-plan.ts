@@ -19,6 +19,23 @@ export function lastDeployed(histories: readonly History[]): string | undefined 
 }
 
 /**
+ * After a deploy that has failed and changed nothing, the way back from the deploy before it. A
+ * rollback does not take it unasked, because a job may run one after every failure.
+ */
+export function planEarlier(site: readonly HostHistory[]): RollbackPlan | undefined {
+  const { current: from, previous: to } = site[0]?.[1] ?? {};
+  if (!from || !to || !site.some(([, each]) => each?.isUndone)) return undefined;
+  // After a rollback, the previous WAR is the later release.
+  if (!site.some(([, each]) => !each?.isUndone || each.isPreviousEarlier)) return undefined;
+  const hosts = site.flatMap(([host, each]) =>
+    each?.current.sha256 === from.sha256 && each.previous?.sha256 === to.sha256
+      ? { host, app: each.app, file: each.previous.file }
+      : [],
+  );
+  return hosts.length === site.length ? { from, to, hosts } : undefined;
+}
+
+/**
  * A deploy leaves each host with the new release and the old one as its previous, or, if it stopped
  * before that host, with the old one. Throws unless exactly one pair of releases explains all hosts.
  */
@@ -41,8 +58,11 @@ export function planRollback(name: string, site: readonly HostHistory[]): Rollba
   const currents = new Set(site.map(([, each]) => each?.current.sha256));
   const instead = "Deploy the WAR that you want with session-mesh deploy.";
   if (currents.size === 1 && site.some(([, each]) => each?.isUndone)) {
+    const [host, keeper] = site.find(([, each]) => each?.previous && !each.isUndone) ?? [];
+    const previous = keeper?.previous;
+    const where = previous ? ` ${host} keeps ${previous.name} as ${previous.file}.` : "";
     throw new Stop(
-      `the last deploy of ${name} has been undone already, and all hosts have the release before it. To go further back, deploy an older WAR.`,
+      `the last deploy of ${name} has been undone already, and all hosts have the release before it. To go further back, deploy an older WAR.${where}`,
     );
   }
   const lines = site.map(([host, each]) => `${host} has ${describe(each)}. `).join("");

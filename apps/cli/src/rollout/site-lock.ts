@@ -8,7 +8,7 @@ import { hostname, userInfo } from "node:os";
 import { Conversation } from "./conversation.js";
 import { type Login, tryLogin, UNSHARED } from "./login.js";
 import { isAtTerminal, Stop, warn, warnFrom } from "./progress.js";
-import { addressOf, causeOf, hasNotRun, quoted, type Result } from "./ssh.js";
+import { addressOf, causeOf, hasNotRun, quoted, type Result, unlessForced } from "./ssh.js";
 
 /** Every account can open this directory, and no two machines share it. */
 const ON_HOST = "/run";
@@ -20,33 +20,30 @@ const LOCAL_FOLDER = "/dev/shm/session-mesh-locks";
 const BEAT_MS = 10_000;
 const HOLD = "echo locked; while timeout 60 sh -c 'read -r beat'; do :; done";
 
-/** Any login shell can run this. A login script may have left a line unfinished. */
+/** A login script may have left a line unfinished. */
 const GREETING = "session-mesh-shell";
 const SHELL = `echo; echo ${GREETING}; read -r script; eval "$script"`;
 
-/** This includes a passphrase at a terminal, or a restart that sshd runs instead of the shell. */
+/** This includes a passphrase at a terminal. */
 const GREETING_MS = 120_000;
 const ANSWER_MS = 30_000;
+
+const TITLE = "session-mesh-lock";
 
 const IF_OFF = "Leave a machine that is off out of hosts.";
 
 export interface SiteLock {
   /** Call this before each host. It retakes the locks that have ended, as they do in a reboot. */
   renew(): Promise<void>;
-  /** Whether the account is known to run any command there, and not a forced one. */
-  hasShell(host: string): boolean;
-  /** The host whose sshd has run something else in place of the lock, as `ForceCommand` does. */
+  /** Whether the account is known to have a forced command there. */
+  isForced(host: string): boolean;
+  /** A host whose sshd gives the key no shell, as with `ForceCommand`. */
   readonly forcedOn: string | undefined;
 }
 
 export interface LockOptions {
   /** Whether to leave unsaid that some hosts have no lock. */
   readonly isSilent?: boolean;
-  /**
-   * Returns the host to lock first. No client can see sshd's own `ForceCommand` without running
-   * it, so that must be a host where it would harm no user.
-   */
-  readonly chooseFirst?: () => Promise<string>;
 }
 
 /**
@@ -57,19 +54,15 @@ export async function withSiteLock<Value>(
   hosts: readonly string[],
   command: string,
   work: (lock: SiteLock) => Promise<Value>,
-  { isSilent = false, chooseFirst }: LockOptions = {},
+  { isSilent = false }: LockOptions = {},
 ): Promise<Value> {
   const locks = new Locks(command);
   const beats = setInterval(() => locks.beat(), BEAT_MS);
   try {
     await locks.takeLocally(hosts);
     const logins = await logIn(hosts);
-    const shells = hosts.filter((host) => logins.get(host)?.kind === "shell");
-    const first = shells.length > 0 ? await chooseFirst?.() : undefined;
     // A host may be off because the lock's holder reboots it, so the lock is the better reason.
-    if (first === undefined) await locks.takeOn(shells);
-    else if (logins.get(first)?.kind !== "failed")
-      await locks.takeOn(shells.toSorted((a, b) => Number(b === first) - Number(a === first)));
+    await locks.takeOn(logins);
     for (const [host, login] of logins) if (login.kind === "failed") refuse(host, login.result);
     if (!isSilent) locks.sayGaps(hosts);
     return await work(locks);
@@ -107,7 +100,7 @@ class Locks implements SiteLock {
   readonly #holder: string;
   readonly #shells = new Set<Conversation>();
   readonly #held = new Map<Place, Conversation>();
-  readonly #hostsWithShell = new Set<string>();
+  readonly #forced = new Set<string>();
   readonly #lockedHosts = new Set<string>();
 
   constructor(command: string) {
@@ -116,8 +109,8 @@ class Locks implements SiteLock {
     this.#holder = printable(holder);
   }
 
-  hasShell(host: string): boolean {
-    return this.#hostsWithShell.has(host);
+  isForced(host: string): boolean {
+    return this.#forced.has(host);
   }
 
   /** All commands lock in the same order, so one of two that start together wins. */
@@ -126,19 +119,23 @@ class Locks implements SiteLock {
       await this.#take({ path: `${LOCAL_FOLDER}/host-${name}` }, await this.#open());
   }
 
-  async takeOn(hosts: readonly string[]): Promise<void> {
+  async takeOn(logins: ReadonlyMap<string, Login>): Promise<void> {
     const shells = new Map<string, Conversation>();
-    for (const host of hosts) {
+    let mayTrigger = false;
+    for (const [host, { kind }] of logins) {
+      if (kind === "forced" || mayTrigger) this.#forced.add(host);
+      if (kind !== "shell" || mayTrigger) continue;
       const shell = await this.#open(host);
-      if (shell.hasEnded) {
-        const result = await shell.end();
-        if (hasNotRun(result)) refuse(host, result);
-        // The other hosts probably have the same sshd configuration.
-        this.forcedOn = host;
-        break;
+      if (!shell.hasEnded) {
+        shells.set(host, shell);
+        continue;
       }
-      shells.set(host, shell);
-      this.#hostsWithShell.add(host);
+      const result = await shell.end();
+      if (hasNotRun(result)) refuse(host, result);
+      this.#forced.add(host);
+      this.forcedOn ??= host;
+      // A kernel with larger memory pages takes longer variables, and has run the forced command.
+      mayTrigger = !result.stderr.includes("Argument list too long");
     }
     const byAddress = (a: string, b: string): number => (addressOf(a) < addressOf(b) ? -1 : 1);
     for (const host of [...shells.keys()].sort(byAddress))
@@ -172,7 +169,7 @@ class Locks implements SiteLock {
   /** Returns a shell that waits for its script, or one that has ended. */
   async #open(host?: string): Promise<Conversation> {
     const shell = new Conversation(
-      host ? ["ssh", ...UNSHARED, host, `sh -c ${quoted(SHELL)}`] : ["sh", "-c", SHELL],
+      host ? ["ssh", ...UNSHARED, host, unlessForced(SHELL)] : ["sh", "-c", SHELL],
     );
     this.#shells.add(shell);
     if (!(await shell.awaitOutput(new RegExp(`^${GREETING}$`, "m"), GREETING_MS)))
@@ -182,8 +179,7 @@ class Locks implements SiteLock {
 
   /** Returns whether this command has the lock. Throws if another one has it. */
   async #take(place: Place, shell: Conversation): Promise<boolean> {
-    const title = `session-mesh-lock ${place.path} `;
-    shell.say(scriptFor(place, title, `${this.#id} ${this.#holder}`));
+    shell.say(scriptFor(place, `${this.#id} ${this.#holder}`));
     const answer = (await shell.awaitOutput(/^(locked|busy)$/m, ANSWER_MS))?.[1];
     if (answer === "locked") {
       this.#held.set(place, shell);
@@ -191,25 +187,29 @@ class Locks implements SiteLock {
     }
     const { stdout } = await shell.end();
     if (answer !== "busy") return false;
-    const holders = stdout.split("\n").filter((line) => line.startsWith(title));
+    const holders = stdout.split("\n").filter((line) => line.startsWith(TITLE));
     const other = holders.find((line) => !line.includes(this.#id));
     // Two hosts can be Tomcats of one machine.
     if (holders.length > 0 && !other) return true;
     const who =
-      other?.slice(title.length).replace(/^\w+ /, "") ?? `a process that holds ${place.path}`;
+      other?.split(" ").slice(3).join(" ") ?? `a process that holds ${place.path}`;
     throw new Stop(
       `the site is locked${place.host ? ` on ${place.host}` : ""} by ${printable(who)}. The lock ends with that command. Try again then.`,
     );
   }
 }
 
-/** The holder's name is an argument of its shell, which needs no file that could outlive it. */
-function scriptFor({ host, path }: Place, title: string, holder: string): string {
-  const listHolders = "cat /proc/[0-9]*/cmdline | tr '\\0' '\\n' | grep -a '^session-mesh-lock '";
+/**
+ * The holder's name is an argument of its shell, which needs no file that could outlive it. It comes
+ * after the directory's inode, because a machine also sees the processes of its containers.
+ */
+function scriptFor({ host, path }: Place, holder: string): string {
+  const listHolders = `cat /proc/[0-9]*/cmdline | tr '\\0' '\\n' | grep -a "^$title "`;
   return [
     ...(host ? [] : [`mkdir -p -m 1777 ${LOCAL_FOLDER}`, `mkdir -p -m 755 ${quoted(path)}`]),
     `exec 9<${quoted(path)}`,
-    `flock -n 9 && exec sh -c ${quoted(HOLD)} ${quoted(title + holder)}`,
+    `title="${TITLE} $(stat -Lc %d:%i ${quoted(path)})"`,
+    `flock -n 9 && exec sh -c ${quoted(HOLD)} "$title "${quoted(holder)}`,
     "[ $? = 1 ] || exit",
     // A holder that has only just won needs a moment to show its name.
     `holders=$(${listHolders}) || holders=$(sleep 1 >/dev/null; ${listHolders})`,

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { constants } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isatty } from "node:tty";
+import { HostOutput, type Source } from "./host-output.js";
 import { survivesHangUp } from "./progress.js";
 
 /** Only the end of a program's output is kept. */
@@ -28,14 +29,19 @@ export interface Result {
 }
 
 /**
- * The output that the user sees as it comes. With `all`, the program writes to our stdout itself.
+ * The output that the user sees as it comes. With `all`, the program writes to a terminal itself.
  * Except with `nothing`, it gets a terminal's input, which ssh needs for sudo's `requiretty`.
  */
 type Shown = "nothing" | "input" | "stdout" | "both" | "all";
 
-export function run(words: readonly string[], shown: Shown = "nothing"): Promise<Result> {
+export function run(
+  words: readonly string[],
+  shown: Shown = "nothing",
+  source?: Source,
+): Promise<Result> {
   // In a job that is piped to a shell, the input is the rest of that job.
-  return start(words, shown, shown !== "nothing" && isatty(0) ? "inherit" : "ignore").result;
+  return start(words, shown, shown !== "nothing" && isatty(0) ? "inherit" : "ignore", source)
+    .result;
 }
 
 /** A program that has been started. `output` grows while it runs. */
@@ -45,20 +51,32 @@ export interface Started {
   readonly result: Promise<Result>;
 }
 
-export function start(words: readonly string[], shown: Shown, input: IOType): Started {
+export function start(
+  words: readonly string[],
+  shown: Shown,
+  input: IOType,
+  source?: Source,
+): Started {
   const script = `${survivesHangUp() ? "trap '' HUP; " : ""}exec "$@"`;
   const child = spawn("sh", ["-c", script, "sh", ...words], {
-    stdio: [input, shown === "all" ? "inherit" : "pipe", "pipe"],
+    stdio: [input, shown === "all" && (!source || isatty(1)) ? "inherit" : "pipe", "pipe"],
   });
   const output = { stdout: "", stderr: "" };
+  const views: HostOutput[] = [];
   for (const name of ["stdout", "stderr"] as const) {
+    const view = source && new HostOutput(process[name], source);
+    if (view) views.push(view);
     const isShown = [name, "both", "all"].includes(shown);
     child[name]?.setEncoding("utf8").on("data", (text: string) => {
-      if (isShown) process[name].write(text);
+      if (isShown) (view ?? process[name]).write(text);
       output[name] = (output[name] + text).slice(-OUTPUT_LENGTH_MAX);
     });
   }
-  return { child, output, result: exitCodeOf(child).then((code) => ({ code, ...output })) };
+  const result = exitCodeOf(child).then((code) => {
+    for (const view of views) view.end();
+    return { code, ...output };
+  });
+  return { child, output, result };
 }
 
 async function exitCodeOf(child: ChildProcess): Promise<number> {
@@ -74,6 +92,21 @@ async function exitCodeOf(child: ChildProcess): Promise<number> {
 
 /** ssh gives its words to the host's shell. */
 export const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
+
+/** Linux starts no program with an argument or a variable that is longer (execve(2)). */
+const ARGUMENT_BYTES_MAX = 131_071;
+
+/**
+ * A line for any login shell that runs `script`, but never a forced command in its place. No client
+ * can see sshd's `ForceCommand`. But sshd hands a forced command the line in SSH_ORIGINAL_COMMAND,
+ * and with blanks up to this length, the line fits in an argument and not in that variable. sshd
+ * then starts nothing, and says "Argument list too long".
+ */
+export function unlessForced(script: string): string {
+  const line = `exec sh -c ${quoted(script)}`;
+  const bytes = ARGUMENT_BYTES_MAX + 1 - "SSH_ORIGINAL_COMMAND=".length;
+  return line + " ".repeat(bytes - Buffer.byteLength(line));
+}
 
 export const addressOf = (host: string): string => host.replace(/.*@/, "");
 
@@ -121,6 +154,8 @@ export function causeOf({ code, stdout, stderr }: Result, ifOff: string): string
     return "sudo requires a terminal. Set RequestTTY force in ssh's configuration, or !requiretty in sudoers.";
   if (SUDO_REFUSAL.test(output))
     return "sudo has refused the command. Allow it there without a password.";
+  if (/No space left on device|Disk quota exceeded|write remote .*: Failure/.test(output))
+    return "Its disk seems to be full.";
   if (code === SSH_FAILED) return "ssh has failed, or has lost its connection.";
   return `The exit code is ${code}.`;
 }

@@ -2,11 +2,19 @@
 import type { Server, Situation } from "session-mesh/internal";
 import { readRollFacts, ROLL_HEADER, type RollFacts } from "../tomcat/release/roll-facts.js";
 import { addressOf, bracketed, NOT_FOUND, run } from "./ssh.js";
+import { Stop } from "./progress.js";
 import type { Site } from "./site-file.js";
 
 const ROUTE = "/META-INF/session-mesh/ready";
 const CURL = ["curl", "-q", "-gs", "--noproxy", "*", "--connect-timeout", "5", "-m", "30"];
-const ANSWER = ["-D", "-", "-o", "/dev/null", "-w", "|%{http_code} %{time_namelookup}"];
+const ANSWER = [
+  "-D",
+  "-",
+  "-o",
+  "/dev/null",
+  "-w",
+  "|%{http_code} %{time_namelookup} %{remote_ip}:%{remote_port}",
+];
 
 /** curl's exit codes for a connection that ends early, as it does while a server starts or stops. */
 const BROKEN_OFF = [16, 18, 35, 52, 55, 56, 92];
@@ -30,6 +38,8 @@ export interface HostState {
   readonly seen: string;
   /** What to do about an unclear answer. */
   readonly remedy: string;
+  /** What tells its server from others: the URL, the address that answered, and Tomcat's own id. */
+  readonly identities: readonly string[];
   /** Whether Tomcat's readiness route has answered. */
   readonly hasFacts: boolean;
   /** The facts about the applications that the page names, and those about all applications. */
@@ -63,18 +73,22 @@ export async function askHost(host: string, { page, site }: Question): Promise<H
   const hasFacts = answer.header !== undefined;
   const isAboutSome = hasFacts && page.includes(`${ROUTE}?`);
   const second = isAboutSome ? await request(address, page.replace(/\?.*/, ""), site) : undefined;
+  const main = readRollFacts(answer.header ?? "");
   return {
     host,
+    identities: [answer.checkedUrl, answer.peer, main.server].filter((each) => each !== undefined),
     // A deploy may have begun between the two requests.
     ...judge(second?.status === 503 ? { ...answer, status: 503 } : answer),
     hasFacts,
-    main: readRollFacts(answer.header ?? ""),
+    main,
     all: readRollFacts(`${answer.header ?? ""} ${second?.header ?? ""}`),
   };
 }
 
 interface Answer {
   readonly checkedUrl: string;
+  /** The address and port that have answered. */
+  readonly peer: string | undefined;
   /** The exit code of curl. */
   readonly code: number;
   readonly status: number | undefined;
@@ -98,9 +112,10 @@ async function request(name: string, page: string, site: string): Promise<Answer
     ...ANSWER,
     url,
   ]);
-  const [status, lookup = ""] = stdout.slice(stdout.lastIndexOf("|") + 1).split(" ");
+  const [status, lookup = "", peer] = stdout.slice(stdout.lastIndexOf("|") + 1).split(" ");
   return {
     checkedUrl: isUrl ? `${page} on ${address}` : url,
+    peer: code === 0 ? peer : undefined,
     code,
     status: code === 0 ? Number(status) : undefined,
     header: new RegExp(`^${ROLL_HEADER}:(.*)`, "im").exec(stdout)?.[1],
@@ -133,12 +148,29 @@ function judge({ checkedUrl, code, status }: Answer) {
   return unclear(`curl fails with exit code ${code} for ${checkedUrl}`, "Check hosts and page.");
 }
 
-/** The site as `clearanceOf` judges it, before the turn of `host`. */
+/** Two hosts for which one server answers, such as a load balancer at an address that they share. */
+export function twinsIn(states: readonly HostState[]): [HostState, HostState] | undefined {
+  for (const [at, one] of states.entries()) {
+    const isTwin = ({ identities }: HostState) =>
+      identities.some((it) => one.identities.includes(it));
+    const other = states.slice(at + 1).find(isTwin);
+    if (other) return [one, other];
+  }
+  return undefined;
+}
+
+/** The site as `clearanceOf` judges it, before the turn of `host`. Stops unless each host is a server. */
 export function situationAt(
   host: string,
   states: readonly HostState[],
   later: readonly string[],
 ): Situation {
+  const [one, other] = twinsIn(states) ?? [];
+  if (one && other) {
+    throw new Stop(
+      `one server answers for both ${one.host} and ${other.host}, at ${one.identities[0]}, so neither can be seen to serve. List each machine once, by an address that leads to its own web server, and not to the load balancer.`,
+    );
+  }
   const own = states.find((each) => each.host === host)!;
   const serving = states.filter(({ verdict }) => verdict === "serves");
   // Tomcats that all use one sidecar need no peer.
@@ -150,6 +182,7 @@ export function situationAt(
           name,
           state: "serving",
           checks: main.checks,
+          checker: main.checker,
           balancer: main.balancer,
           isIsolated: hasSeveralSidecars && main.peers === 0,
           // A host passes the readiness route even if the servlet behind all its pages has failed.

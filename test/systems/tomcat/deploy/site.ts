@@ -49,7 +49,7 @@ async function startSite(release: Release, whenOver: (close: () => unknown) => v
   };
   let other: Promise<Machine> | undefined;
   const otherMachine = (): Promise<Machine> => (other ??= addMachine("two"));
-  return { folder, wars, war, sidecar, otherMachine, machine: await addMachine("one") };
+  return { folder, wars, war, sidecar, addMachine, otherMachine, machine: await addMachine("one") };
 }
 
 export const WHOLE = "200 [true, true, true]";

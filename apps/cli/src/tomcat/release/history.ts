@@ -8,13 +8,13 @@ import { type Application, applicationsOf } from "../local/application.js";
 import { lock } from "../local/lock.js";
 import { asUser } from "../local/rights.js";
 import { findRunningTomcat } from "../local/running-tomcat.js";
+import type { Judge } from "./judge.js";
+import type { Outcome } from "./outcome.js";
 import { releaseNameOf } from "./release-name.js";
 import { RestorableFile } from "./restorable-file.js";
 import { readWar } from "./war.js";
 
-/** `session-mesh deploy` and `rollback` read the lines that begin so. 0.19 prints only the first. */
-export const DIGEST_LINE = "SHA-256 of the WAR: ";
-export const RELEASE_LINE = "Release: ";
+/** `session-mesh rollback` reads the JSON after this. */
 export const HISTORY_LINE = "Releases: ";
 
 /** A WAR on this machine. */
@@ -36,6 +36,8 @@ export interface History {
   readonly previous?: Release | undefined;
   /** The last deploy has failed or was rolled back, so `previous` is not the way back. */
   readonly isUndone: boolean;
+  /** Only deploys that have failed came after the one that replaced `previous`. Absent in 0.20. */
+  readonly isPreviousEarlier?: boolean;
   /** 0 if `tomcat deploy` has never replaced it. */
   readonly changedAtMs: number;
 }
@@ -60,6 +62,7 @@ export function releaseIn(app: Application, file: string | undefined): Release |
 /** How far a deploy has come. `isWayBack` means that its WAR is the copy of an earlier release. */
 export interface Attempt {
   readonly isWayBack: boolean;
+  readonly judge: Judge | undefined;
   hasReplaced: boolean;
   isDeployed: boolean;
 }
@@ -70,20 +73,30 @@ export function recordAttempt(
   war: RestorableFile,
   before: Release | undefined,
   { isWayBack, hasReplaced, isDeployed }: Attempt,
-): void {
+): Pick<Outcome, "from" | "to" | "isChanged"> {
   const now = hasReplaced ? releaseIn(app, existsSync(app.war) ? app.war : app.current) : before;
-  say(`${RELEASE_LINE}${before?.name ?? "none"} -> ${now?.name ?? "none"}`);
   const isSame = now?.sha256 === before?.sha256;
+  const [from, to] = [before?.name ?? "none", now?.name ?? "none"];
+  const change = { from, to, isChanged: isDeployed || !isSame };
+  // The `deploy` of 0.20 reads this line.
+  say(`Release: ${from} -> ${to}`);
   // A repeated deploy, a refusal and a rollback that fails leave the way back as it was.
   const hasChangedWayBack = isDeployed ? isWayBack || !isSame : hasReplaced && !isWayBack;
-  if (!now || !hasChangedWayBack) return;
+  if (!now || !hasChangedWayBack) return change;
   try {
-    war.noteOutcome({ sha256: now.sha256, isUndone: isDeployed ? isWayBack : isSame });
+    const last = asUser(app.tomcat.launch, () => war.readOutcome());
+    const wasEarlier = last?.sha256 === now.sha256 && (!last.isUndone || last.isPreviousEarlier);
+    war.noteOutcome({
+      sha256: now.sha256,
+      isUndone: isDeployed ? isWayBack : isSame,
+      isPreviousEarlier: !isDeployed && wasEarlier,
+    });
   } catch (error) {
     say(
       `Warning: \`session-mesh rollback\` will not know this deploy: ${(error as Error).message}`,
     );
   }
+  return change;
 }
 
 /** The value of `--app` for that application. `given` is what the user has typed. */
@@ -114,5 +127,6 @@ function historyOf(app: Application): History | undefined {
     return { ...known, previous: releaseIn(app, war.old), isUndone: false, changedAtMs };
   if (last && last.sha256 !== current.sha256) return { ...known, isUndone: false, changedAtMs };
   const previous = releaseIn(app, war.previous);
-  return { ...known, previous, isUndone: last?.isUndone === true, changedAtMs };
+  const { isUndone = false, isPreviousEarlier = false } = last ?? {};
+  return { ...known, previous, isUndone, isPreviousEarlier, changedAtMs };
 }

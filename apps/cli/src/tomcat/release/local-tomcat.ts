@@ -39,6 +39,10 @@ export function localTomcat(app: Application): Tomcat & { close(): void } {
       });
       return true;
     },
+    leave() {
+      instructions?.write({ isLeaving: "true" });
+      return instructions !== undefined;
+    },
     stayReady() {
       instructions?.write({ isLast: "true" });
       return instructions !== undefined;

@@ -62,6 +62,7 @@ export class ModelTomcat implements Tomcat {
   /** The releases for which a health check would have passed. */
   readonly offered: Set<string> = new Set();
   hasOldJar = false;
+  hasLeft = false;
   /** As with copyXML. */
   deletesContext = false;
   onLastRequest = (): void => {};
@@ -119,6 +120,11 @@ export class ModelTomcat implements Tomcat {
 
   failHealthChecks(startId: string | undefined): boolean {
     this.#withheld = { startId };
+    return true;
+  }
+
+  leave(): boolean {
+    this.hasLeft = true;
     return true;
   }
 

@@ -34,6 +34,8 @@ const previousOf = (path: string): string => beside(unversioned(path), "previous
 interface Outcome {
   readonly sha256: string;
   readonly isUndone: boolean;
+  /** The deploy was undone because it failed, and `.previous` is still the release before. */
+  readonly isPreviousEarlier: boolean;
 }
 
 /** `shop.war`, with `.shop.war.old` and the like beside it, which Tomcat ignores. */
@@ -134,13 +136,17 @@ export class RestorableFile {
     return beside(this.path, "original");
   }
 
-  /** Writes one line to `.last`: the format's number, `deployed` or `undone`, and the digest. */
-  noteOutcome({ sha256, isUndone }: Outcome): void {
+  /**
+   * Each line of `.last` begins with its format's number. Line 1 has `deployed` or `undone`, and the
+   * digest. The line `2 earlier` is optional, and 0.20 ignores it.
+   */
+  noteOutcome({ sha256, isUndone, isPreviousEarlier }: Outcome): void {
     rmSync(this.#last, { force: true });
     const file = openSync(this.#last, "wx");
     try {
       fchmodSync(file, 0o644);
       writeFileSync(file, `1 ${isUndone ? "undone" : "deployed"} ${sha256}\n`);
+      if (isPreviousEarlier) writeFileSync(file, "2 earlier\n");
     } finally {
       closeSync(file);
     }
@@ -151,8 +157,9 @@ export class RestorableFile {
     const stats = lstatSync(this.#last, { throwIfNoEntry: false });
     const line = stats?.isFile() ? readFileSync(this.#last, "utf8") : "";
     const [, word, sha256] = /^1 (deployed|undone) (\w{64})$/m.exec(line) ?? [];
+    const isPreviousEarlier = /^2 earlier$/m.test(line);
     return stats && sha256
-      ? { sha256, isUndone: word === "undone", atMs: stats.mtimeMs }
+      ? { sha256, isUndone: word === "undone", isPreviousEarlier, atMs: stats.mtimeMs }
       : undefined;
   }
 

@@ -1,10 +1,12 @@
 /** Reads what the readiness route tells a request that has the header `Session-Mesh-Roll`. */
-import { BALANCER_VERDICTS, type Server } from "session-mesh/internal";
+import { BALANCER_VERDICTS, CHECKERS, type Server } from "session-mesh/internal";
 
 export const ROLL_HEADER = "session-mesh-roll";
 
 /** Applications, servlets and sidecars appear as digests of their names. */
-export interface RollFacts extends Pick<Server, "checks" | "balancer"> {
+export interface RollFacts extends Pick<Server, "checks" | "checker" | "balancer"> {
+  /** Differs for each running Tomcat. A jar of 0.20 does not tell it. */
+  readonly server: string | undefined;
   /** The sidecar and the number of its peers. Tomcat tells them only while it is ready. */
   readonly node: string | undefined;
   readonly peers: number | undefined;
@@ -22,6 +24,8 @@ export function readRollFacts(header: string): RollFacts {
   return {
     checks: (["regular", "stopped"] as const).find((each) => all("checks").includes(each)),
     balancer: BALANCER_VERDICTS.find((each) => all("balancer").includes(each)),
+    checker: CHECKERS.find((each) => all("checker").includes(each)),
+    server: all("server")[0],
     node: all("node")[0],
     peers: all("peers").map(Number)[0],
     applications: { serving: all("serving"), starting: all("starting"), failed: all("failed") },

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { isLastTomcat, type Situation, situationOf } from "session-mesh/internal";
+import { isLastTomcat, placeOf, type Situation, situationOf } from "session-mesh/internal";
 import { say } from "../../host/changes.js";
 import { catchInterrupts } from "../../host/interrupts.js";
 import { setupError } from "../../host/setup-error.js";
@@ -21,15 +21,10 @@ import { WarReplacement, type ReplacementFlags, WAIT_SECONDS } from "./war-repla
 import { findRunningTomcat } from "../local/running-tomcat.js";
 import type { CheckResult } from "./check-process.js";
 import { askClusterState, awaitBalancer, awaitClearance, waiterFor } from "./clearance.js";
-import {
-  appFlagOf,
-  type Attempt,
-  DIGEST_LINE,
-  recordAttempt,
-  releaseIn,
-  sha256Of,
-} from "./history.js";
-import { readWar, type War } from "./war.js";
+import { appFlagOf, type Attempt, recordAttempt, releaseIn, sha256Of } from "./history.js";
+import { Judge, type Sighting, sightingOf } from "./judge.js";
+import { behindOf, errorCodeIn, lineOf, type Outcome } from "./outcome.js";
+import { checksumOfWar, readWar, type War } from "./war.js";
 
 /** Tomcat reports every two seconds, and its first report may come before its ports are bound. */
 const REPORT_MS = 5_000;
@@ -37,26 +32,58 @@ const POLL_MS = 250;
 
 type DeployFlags = CheckFlags & ReplacementFlags & { readonly alone?: boolean };
 
+/** However it ends, its last line on stdout is its outcome as JSON. */
 export async function deployToTomcat(file: string, flags: DeployFlags): Promise<void> {
+  const outcome: Outcome = {};
+  try {
+    await deployAndRecord(file, flags, outcome);
+  } catch (error) {
+    outcome.error = errorCodeIn((error as Error).message);
+    throw error;
+  } finally {
+    say(lineOf(outcome));
+  }
+}
+
+async function deployAndRecord(file: string, flags: DeployFlags, outcome: Outcome): Promise<void> {
   const { signal } = catchInterrupts();
   const war = readWar(file);
+  outcome.sha256 = sha256Of(war.bytes);
   const app = await awaitApplication(file, flags, signal);
+  outcome.app = app.name;
   lock(app.tomcat.base);
   const layout = layoutOf(app);
   const before = releaseIn(app, app.current);
-  const attempt: Attempt = {
-    isWayBack: [layout.war.previous, layout.war.old].includes(resolve(file)),
-    hasReplaced: false,
-    isDeployed: false,
-  };
+  const checksum = checksumOfWar(war.bytes);
+  const isWayBack = [layout.war.previous, layout.war.old].includes(resolve(file));
+  const judge = isWayBack || flags.force ? undefined : judgeOf(app, checksum, signal);
+  const attempt: Attempt = { isWayBack, judge, hasReplaced: false, isDeployed: false };
   try {
     await deploy(app, war, layout, flags, signal, attempt);
     attempt.isDeployed = true;
   } finally {
-    recordAttempt(app, layout.war, before, attempt);
+    outcome.failsUsers = judge?.hasRejected === true;
+    Object.assign(outcome, recordAttempt(app, layout.war, before, attempt));
   }
-  say(DIGEST_LINE + sha256Of(war.bytes));
+  // The `deploy` of 0.20 reads this line.
+  say(`SHA-256 of the WAR: ${outcome.sha256}`);
   sayRollbackCommand(app, keepPrevious(app, layout.war), flags);
+  const cluster = await askClusterState(app).catch(() => undefined);
+  if (!cluster) return;
+  const { state, place } = cluster;
+  const others = state.rows.filter(
+    (row) => row.name === place.name && placeOf(row) !== placeOf(place),
+  );
+  outcome.place = placeOf(place);
+  outcome.behind = behindOf(others, { name: outcome.to ?? "", checksum });
+}
+
+function judgeOf(app: Application, checksum: string, signal: AbortSignal): Judge {
+  const look = async (): Promise<Sighting | undefined> => {
+    const cluster = await askClusterState(app).catch(() => undefined);
+    return cluster && sightingOf(cluster.state, cluster.place, checksum);
+  };
+  return new Judge(app.name, { look, say, sleep, signal, nowMs: () => performance.now() });
 }
 
 async function deploy(
@@ -93,8 +120,9 @@ async function deploy(
     // Copying uploads can take minutes, in which another deploy may have begun.
     if (needsClearance && hasExtraFiles && !flags.force)
       await requireClearance(app, page, flags, signal);
-    signal.addEventListener("abort", () => say("Going on until one release serves."));
   };
+  const onChange = (): void =>
+    signal.addEventListener("abort", () => say("Going on until one release serves."));
   const holdsRequests = stopsApp && !turnsUsersAway;
   const lastStartMs = app.facts?.startMs;
   const askIsLast = async (): Promise<boolean> => {
@@ -108,7 +136,8 @@ async function deploy(
   const isShielded = stopsApp && app.facts?.checkIntervalMs !== undefined;
   const isExposedToUsers = app.current !== undefined && !isShielded;
   const known = { app: app.name, page, flags, holdsRequests, isExposedToUsers, lastStartMs };
-  const plan = { ...known, beforeChange, askIsLast };
+  const noticeMs = isShielded ? (app.facts?.noticeMs ?? 0) : 0;
+  const plan = { ...known, noticeMs, judge: attempt.judge, beforeChange, onChange, askIsLast };
   // What this command unpacks gets the permissions that Tomcat would give it.
   process.umask(app.tomcat.launch.umask);
   const files = new ReleaseFiles(layout, war, isResumed);
@@ -233,5 +262,5 @@ function sayRollbackCommand(
   say(`To go back: session-mesh tomcat deploy ${words.map(forShell).join(" ")}`);
 }
 
-const forShell = (word: string): string =>
+export const forShell = (word: string): string =>
   /^[\w./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;

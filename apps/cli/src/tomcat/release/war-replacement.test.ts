@@ -59,7 +59,10 @@ function machineWith(old: string | undefined, parent = tmpdir()) {
       holdsRequests: true,
       isExposedToUsers: false,
       lastStartMs: 0,
+      noticeMs: 0,
+      judge: undefined,
       beforeChange: async () => {},
+      onChange: () => {},
       askIsLast: async () => false,
       ...options,
       flags: { rollback: true, ...options },
@@ -408,4 +411,38 @@ test("a linked WAR is a link again after a rollback, and its target never change
   if (process.platform === "linux") expect(readlinkSync(tomcat.war)).toBe(target);
   expect(await deploy("new")).toMatch(SERVES);
   expect(readFileSync(target)).toEqual(warOf("old"));
+});
+
+describe("with a judge", () => {
+  const judge = { beforeReplacement: async () => {}, afterStart: async () => undefined };
+
+  test("a refusal leaves no trace of the new WAR", async () => {
+    const { tomcat, deploy } = machineWith("first");
+    const before = readdirSync(dirname(tomcat.war));
+    const beforeReplacement = () => Promise.reject(new Error("it fails its users"));
+    expect(await deploy("second", { judge: { ...judge, beforeReplacement } })).toMatch(
+      /its users$/,
+    );
+    expect([readdirSync(dirname(tomcat.war)), tomcat.release]).toEqual([before, "first"]);
+  });
+
+  test("a verdict after the start takes the release back before it has had users", async () => {
+    const { tomcat, deploy } = machineWith("first");
+    const output = await deploy("second", { judge: { ...judge, afterStart: async () => "500s" } });
+    expect(output).toMatch(/500s.*SM_RELEASE_ROLLED_BACK/s);
+    expect([tomcat.release, tomcat.offered.has("second")]).toEqual(["first", false]);
+  });
+
+  test.each([
+    [true, 7_000, false],
+    [false, 7_000, true],
+    [false, 0, false],
+  ])(
+    "takes Tomcat out early (%s) with a notice of %i ms, if being last is %s",
+    async (hasLeft, noticeMs, isLast) => {
+      const { tomcat, deploy } = machineWith("first");
+      await deploy("second", { judge, noticeMs, askIsLast: async () => isLast });
+      expect([tomcat.hasLeft, tomcat.release]).toEqual([hasLeft, "second"]);
+    },
+  );
 });

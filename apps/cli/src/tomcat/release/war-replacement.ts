@@ -1,6 +1,7 @@
 /** Replaces a WAR, waits until the new release serves, and puts the old one back if it does not. */
 import { setupError } from "../../host/setup-error.js";
 import type { Step } from "./deploy-file.js";
+import type { Judge } from "./judge.js";
 import { type PageAnswer, judgePage, type Page, type Verdict, works } from "./page.js";
 import type { AppStatus } from "./probe.js";
 import type { ReleaseFiles } from "./release-files.js";
@@ -47,6 +48,8 @@ export interface Tomcat {
    * every application start except the given one. Returns false if Tomcat cannot be instructed.
    */
   failHealthChecks(startId: string | undefined): boolean;
+  /** Fails health checks from now on, even before the stop. False if Tomcat cannot be instructed. */
+  leave(): boolean;
   /** Lets health checks pass during the deploy after all. False if Tomcat cannot be instructed. */
   stayReady(): boolean;
   /** Makes a `pausable` application pause the next time it reaches `step`, while `work` runs. */
@@ -70,8 +73,14 @@ export interface Plan {
   /** Whether the old release's users reach the new one even while its health checks fail. */
   readonly isExposedToUsers: boolean;
   readonly lastStartMs: number | undefined;
+  /** How long the load balancer needs to move the users away. 0 if they stay. */
+  readonly noticeMs: number;
+  /** Undefined if the release is not to be judged. */
+  readonly judge: Pick<Judge, "beforeReplacement" | "afterStart"> | undefined;
   /** Runs after the backup, before Tomcat sees any change. Throws to cancel the deploy. */
   beforeChange(hasExtraFiles: boolean): Promise<void>;
+  /** From here on, the deploy cannot be cancelled. */
+  onChange(): void;
   /** Whether it is known that no other Tomcat takes the application's users. */
   askIsLast(): Promise<boolean>;
 }
@@ -149,7 +158,7 @@ export class WarReplacement {
    * Runs the last checks, makes backups and stages the WAR. Returns the status before the deploy.
    */
   async #prepare(): Promise<AppStatus> {
-    const { app, page, flags, lastStartMs = 0 } = this.#plan;
+    const { app, page, flags, judge, noticeMs, lastStartMs = 0 } = this.#plan;
     const stale = flags.force ? undefined : this.#files.stalePages();
     if (stale) {
       this.#say(`Tomcat's user cannot delete ${stale}. Give that folder to this user.`);
@@ -167,11 +176,16 @@ export class WarReplacement {
       before.state === "serving" && !isPausable(before) && this.#files.hasExtraFiles();
     if (mayLoseUploads && !flags.restart && !flags.force)
       throw setupError("SM_RELEASE_UPLOADS", { app });
+    this.#failsHealthChecks = this.#tomcat.failHealthChecks(before.startId);
+    const takeOut = (): number => (noticeMs > 0 && this.#tomcat.leave() ? noticeMs : 0);
+    if (!isLast) await judge?.beforeReplacement(takeOut);
+    this.#plan.onChange();
     this.#files.stage();
     const { war, isResumed } = this.#files;
     if (war.hasBackup() && !isResumed && !page.isNamed && works(page.before)) war.noteWorking();
-    this.#failsHealthChecks = this.#tomcat.failHealthChecks(before.startId);
     if (isLast) this.#stayReady();
+    // Users leave while Tomcat takes up to ten seconds to notice the WAR.
+    else takeOut();
     this.#warnIfSlow("The last start took", lastStartMs);
     return before;
   }
@@ -199,9 +213,12 @@ export class WarReplacement {
       seconds: flags.wait ?? WAIT_SECONDS,
       page,
     });
+    if (verdict.kind === "fails") return verdict;
     // Ask after the page, because a request can start a servlet late.
-    const isBroken = verdict.kind !== "fails" && (await this.#breaksServlet(before, servlets));
-    return isBroken ? fails("a load-on-startup servlet has failed to start") : verdict;
+    if (await this.#breaksServlet(before, servlets))
+      return fails("a load-on-startup servlet has failed to start");
+    const failures = await this.#plan.judge?.afterStart();
+    return failures ? fails(failures) : verdict;
   }
 
   /** A servlet that ran before must still run. A new one must start, unless the deploy is forced. */

@@ -3,6 +3,7 @@ import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { crc32 } from "node:zlib";
 import { type UnzipFileInfo, unzipSync } from "fflate";
 import { setupError } from "../../host/setup-error.js";
 import { zipIn } from "../local/archive.js";
@@ -68,6 +69,9 @@ export const isUnpackedFrom = (file: string, directory: string): boolean =>
 /** Identifies a WAR by size and modification time, in the format that the jar compares. */
 export const stampOf = (file: string): string =>
   existsSync(file) ? `${statSync(file).size}-${Math.floor(modifiedMsOf(file) / 1_000)}` : "none";
+
+/** Identifies a WAR on any machine, in the format that the jar reports. */
+export const checksumOfWar = (bytes: Buffer): string => crc32(bytes).toString(16);
 
 /** The files of a WAR, and its folders as undefined. A name has a character for each byte. */
 export type Contents = ReadonlyMap<string, { size: number; digest: string } | undefined>;

@@ -16,11 +16,18 @@ const KINDS: Record<string, Omit<Server, "name">> = {
   down: { state: "down" },
 };
 
+/** These differ only beside each other. */
+const CHECKED: typeof KINDS = {
+  told: { state: "serving", checks: "regular", checker: "haproxy" },
+  nameless: { state: "serving", checks: "regular", checker: "nameless" },
+  monitored: { state: "serving", checks: "regular", checker: "other" },
+};
+
 /** The servers are a, b and c, and the command will take all of them out in that order. */
 function situationOf(site: string): Situation {
   const [here, ...others] = site
     .split(" ")
-    .map((kind, at) => ({ name: "abc"[at]!, ...KINDS[kind]! }));
+    .map((kind, at) => ({ name: "abc"[at]!, ...(KINDS[kind] ?? CHECKED[kind]!) }));
   return { here: here!, others, later: others.map(({ name }) => name) };
 }
 
@@ -36,6 +43,12 @@ test.each([
   ["unchecked unchecked", "go go go", ""],
   ["well unchecked plain", "go go go", ""],
   ["well lacking well", "go go go", ""],
+  ["monitored monitored", "go go go", ""],
+  ["told well", "go go go", ""],
+  ["told monitored told", "go go go", ""],
+  ["told monitored", "wait stop warn", "maintenance a"],
+  ["monitored nameless", "wait stop warn", "maintenance b"],
+  ["told nameless", "wait stop warn", "maintenance a"],
   ["well down", "stop stop stop", "last a"],
   ["well unready unreachable", "stop stop stop", "last a"],
   ["well deploying", "wait stop stop", "deploying a"],

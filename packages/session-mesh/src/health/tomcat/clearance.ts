@@ -10,6 +10,15 @@ import type { Millis } from "@session-mesh/core";
  */
 export const BALANCER_VERDICTS = ["alone", "backed", "unused"] as const;
 
+/**
+ * Who sends a Tomcat's regular health checks. The kind that is most surely a balancer comes first.
+ *
+ * - `haproxy`: the checks have HAProxy's state.
+ * - `nameless`: they have no User-Agent, as by default in HAProxy.
+ * - `other`: another balancer, or a monitor.
+ */
+export const CHECKERS = ["haproxy", "nameless", "other"] as const;
+
 /** One Tomcat, or one host of a roll. An absent field means that nothing is known. */
 export interface Server {
   readonly name: string;
@@ -23,6 +32,7 @@ export interface Server {
   /** It is out for a deploy of any application, and is expected back. */
   readonly isDeploying?: boolean | undefined;
   readonly checks?: "regular" | "stopped" | undefined;
+  readonly checker?: (typeof CHECKERS)[number] | undefined;
   readonly balancer?: (typeof BALANCER_VERDICTS)[number] | undefined;
   /** Its sidecar has no peer, although the site has other sidecars. */
   readonly isIsolated?: boolean | undefined;
@@ -139,7 +149,9 @@ function whyNoSubstitute(
   if (used.length > 0) return obstacle("drained", used);
   if (hasUnlisted && !isAlone(server, rest)) return undefined;
   return obstacle(
-    able.some(({ checks }) => checks === "stopped") ? "maintenance" : "drained",
+    able.some((each) => each.checks === "stopped" || isOnlyMonitored(each, server))
+      ? "maintenance"
+      : "drained",
     able,
   );
 }
@@ -155,7 +167,17 @@ const canServe = ({ state, isDeploying }: Server): boolean => state === "serving
 /** Checks that have stopped everywhere came from a script, and say nothing about a balancer. */
 function isLeftOut(other: Server, beside: Server): boolean {
   if (other.checks === "stopped" && beside.checks === "regular") return true;
+  if (isOnlyMonitored(other, beside)) return true;
   return other.balancer === "unused" && beside.balancer !== "unused";
+}
+
+/** Whether a server lacks the balancer's checks that another one gets, so its own are a monitor's. */
+export function isOnlyMonitored(
+  { checker }: Pick<Server, "checker">,
+  beside: Pick<Server, "checker">,
+): boolean {
+  if (!checker || !beside.checker) return false;
+  return CHECKERS.indexOf(checker) > CHECKERS.indexOf(beside.checker);
 }
 
 const namesOf = (servers: readonly Server[]): string[] => [

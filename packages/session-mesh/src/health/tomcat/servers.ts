@@ -50,6 +50,7 @@ export function situationOf({ rows, answering, unready }: ClusterState, place: P
         : STATES[row.state],
     isDeploying: row.isDeploying,
     checks: checksOf(row, missedMs),
+    checker: row.checker,
     balancer: row.balancer,
     // Only the same release is sure to have the same servlets.
     lacksServlet:

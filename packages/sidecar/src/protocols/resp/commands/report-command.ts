@@ -11,8 +11,10 @@ import {
   applicationRows,
   type AttributeCount,
   BALANCER_VERDICTS,
+  CHECKERS,
   incompatibleWith,
   placesOf,
+  readAnswers,
   type TomcatFacts,
 } from "session-mesh/internal";
 import {
@@ -104,6 +106,9 @@ function facts(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
     fastestCheckMs: number("fastestCheckMs"),
     uncheckedMs: number("uncheckedMs"),
     balancer: BALANCER_VERDICTS.find((each) => each === text("balancer")),
+    checker: CHECKERS.find((each) => each === text("checker")),
+    checksum: /^[\da-f]{1,8}$/.exec(text("checksum"))?.[0],
+    answers: readAnswers(text("answers")),
     overlaps: number("overlaps"),
     overlapped: all("overlapped").flatMap((each) => {
       const [, agoMs, name] = /^(\d{1,15}) (.*)/s.exec(each) ?? [];

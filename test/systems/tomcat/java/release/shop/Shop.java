@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Scanner;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
@@ -30,6 +31,8 @@ import org.apache.catalina.Session;
 @WebServlet("/*")
 public class Shop extends HttpServlet implements ServletContextListener {
   private static final long serialVersionUID = 1L;
+
+  private final AtomicLong firstCartAtMs = new AtomicLong();
 
   private record User(String getName, Object detail) implements Principal, Serializable {}
 
@@ -69,6 +72,11 @@ public class Shop extends HttpServlet implements ServletContextListener {
             request.getSession().getAttribute(kind) != null,
             request.getSession().getAttribute(kind + "-list") != null,
             request.getUserPrincipal() != null);
+      case "/cart":
+        requireCart(nameOf(getServletContext()));
+        return request.getSession().getAttribute("Method") != null;
+      case "/item":
+        return Integer.parseInt(kind);
       case "/upload":
         return new File(getServletContext().getRealPath("/"), kind).createNewFile();
       case "/local":
@@ -84,6 +92,14 @@ public class Shop extends HttpServlet implements ServletContextListener {
       default:
         return nameOf(getServletContext());
     }
+  }
+
+  private void requireCart(String release) {
+    firstCartAtMs.compareAndSet(0, System.currentTimeMillis());
+    boolean isWarm = System.currentTimeMillis() - firstCartAtMs.get() > 6_000;
+    boolean isAway = new File(System.getProperty("catalina.base"), "../no-database").exists();
+    if (isAway || "cartless".equals(release) || ("cold".equals(release) && !isWarm))
+      throw new IllegalStateException("no cart");
   }
 
   private static void put(HttpSession session, String kind) throws ReflectiveOperationException {

@@ -9,6 +9,7 @@ import org.apache.catalina.connector.Response;
 import org.apache.catalina.core.StandardPipeline;
 import sessionmesh.tomcat.internal.drain.DrainValve;
 import sessionmesh.tomcat.internal.jvm.Unchecked;
+import sessionmesh.tomcat.internal.release.AnswerCounter;
 import sessionmesh.tomcat.internal.request.Exchange;
 
 /**
@@ -62,6 +63,7 @@ public final class EntryValve implements Valve {
     if (exchange == null) return;
     exchange.save(!request.isAsync());
     if (exchange.needsErrorResponse()) exchange.sendErrorResponse();
+    AnswerCounter.onAnswer(request, exchange);
   }
 
   @Override

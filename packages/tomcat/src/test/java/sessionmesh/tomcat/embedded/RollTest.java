@@ -61,8 +61,9 @@ class RollTest {
     Server near = site.start(manager -> manager.setPort(pair.near.port));
     Server far = site.start(manager -> manager.setPort(pair.far.port));
     Patience.untilEquals(
-        "checks=unknown node=X peers=1 serving=X",
-        () -> header(near, "").replaceAll("[0-9a-f]{8}", "X"));
+        "checks=unknown server=X node=X peers=1 serving=X",
+        () -> header(near, "").replaceAll("[0-9a-f]{8,}", "X"));
+    assertNotEquals(values(near, "", "server"), values(far, "", "server"));
     assertNotEquals(values(near, "", "node"), values(far, "", "node"));
     assertTrue(new Browser().get(near.url(Server.READY)).headers().firstValue(ROLL).isEmpty());
     pair.cut();

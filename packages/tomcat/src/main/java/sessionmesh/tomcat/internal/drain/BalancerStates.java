@@ -23,6 +23,10 @@ import java.util.stream.Collectors;
  *       but its first check then says a plain UP.
  * </ul>
  *
+ * <p>During {@code slowstart}, HAProxy adds {@code throttle=N%}, and rounds both weights up, so two
+ * servers in use are each told {@code 1/1}. Such a server counts like one beside a backup: it is
+ * alone only if another Tomcat says so too.
+ *
  * <p>Not thread-safe: the lock of {@link HealthChecks} guards it.
  */
 final class BalancerStates {
@@ -61,7 +65,7 @@ final class BalancerStates {
     /** Two balancers can have one name, and their checks then alternate. */
     boolean wasAlone;
 
-    void learn(String state, int own, int sum, boolean isReady) {
+    void learn(String state, int own, int sum, boolean isReady, boolean isThrottled) {
       // An unanswered check looks like a new process, so it cannot undo a drain that was seen.
       boolean hasSeenDrain = isAlone && others == Others.ACTIVE;
       boolean isNewProcess = state.startsWith(FIRST_STATE) && !hasFailed && !hasSeenDrain;
@@ -72,7 +76,8 @@ final class BalancerStates {
       hasAllWeight = state.startsWith("UP") && own > 0 && sum == own;
       wasAlone = isAlone;
       // With a sum of 0, the first server to return will be the only one.
-      isAlone = (hasAllWeight && others != Others.BACKUP) || (isReady && own > 0 && sum == 0);
+      boolean isExplained = others == Others.BACKUP || isThrottled;
+      isAlone = (hasAllWeight && !isExplained) || (isReady && own > 0 && sum == 0);
       hasFailed = !isReady;
     }
 
@@ -97,7 +102,7 @@ final class BalancerStates {
 
     int own = Integer.parseInt(told.group(3));
     int sum = Integer.parseInt(told.group(4));
-    balancer.learn(told.group(1), own, sum, isReady);
+    balancer.learn(told.group(1), own, sum, isReady, header.contains("; throttle="));
   }
 
   /**

@@ -95,14 +95,15 @@ public final class ApplicationReadiness {
   }
 
   /**
-   * Whether the application has restarted during a {@code tomcat deploy} that is still running.
-   * Always false if no other Tomcat can take the users.
+   * Whether the application has restarted during a {@code tomcat deploy} that is still running, or
+   * is about to. Always false if no other Tomcat can take the users.
    */
   private static boolean isUnderTest(Context context) {
     Properties instructions = instructionsOf(context.getParent());
-    return !isLastTomcat(instructions)
-        && context.getName().equals(instructions.get("context"))
-        && !StartResultListener.statusOf(context).startId.equals(instructions.get("before"));
+    if (isLastTomcat(instructions) || !context.getName().equals(instructions.get("context")))
+      return false;
+    return "true".equals(instructions.get("isLeaving"))
+        || !StartResultListener.statusOf(context).startId.equals(instructions.get("before"));
   }
 
   private static Properties instructionsOf(Container host) {

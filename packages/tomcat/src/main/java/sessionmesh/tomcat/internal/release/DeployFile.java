@@ -24,6 +24,7 @@ import sessionmesh.tomcat.internal.report.Problem;
  *   before=START_ID          the start before the deploy; any later one fails health checks
  *   isNew=true               the application is new, so the rest of Tomcat stays ready
  *   isLast=true              no other Tomcat can take the users, so health checks keep passing
+ *   isLeaving=true           health checks fail already, so that users leave before the stop
  *   stop=wait|reached|go     the stop pauses while the command backs up the application's files
  *   start=wait|reached|go    the start pauses while the command restores those files
  * </pre>

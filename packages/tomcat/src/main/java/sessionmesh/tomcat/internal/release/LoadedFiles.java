@@ -32,12 +32,24 @@ final class LoadedFiles {
   /** The name of the release, from {@link ReleaseName}, or empty if it has none. */
   final String releaseName;
 
+  /** The CRC-32 of the WAR, or empty like {@link #warStamp}. Two builds can have one name. */
+  final String checksum;
+
   LoadedFiles(File base, File war) {
     this.base = base;
     this.war = war;
     boolean isLoadedFromWar = war != null && (!base.isDirectory() || isUnpacked(war, base));
     warStamp = isLoadedFromWar ? war.length() + "-" + war.lastModified() / 1_000 : "";
     releaseName = ReleaseName.of(isLoadedFromWar ? war : base);
+    checksum = isLoadedFromWar ? checksumText(war) : "";
+  }
+
+  private static String checksumText(File war) {
+    try {
+      return Long.toHexString(checksumOf(war));
+    } catch (IOException unreadable) {
+      return "";
+    }
   }
 
   /** Null if the application has no files, as in some embedded Tomcats. */

@@ -29,6 +29,9 @@ public final class StartResultListener implements LifecycleListener {
   /** The files of the last start, or null until Tomcat has unpacked the WAR. */
   volatile LoadedFiles loadedFiles;
 
+  /** The answers since the last start. */
+  volatile AnswerCounter answers = new AnswerCounter();
+
   /** Null until Tomcat has unpacked the WAR, and if Tomcat would watch no WAR. */
   private volatile WatchedWar watchedWar;
 
@@ -98,6 +101,7 @@ public final class StartResultListener implements LifecycleListener {
         hasSucceeded = false;
         loadedFiles = null;
         watchedWar = null;
+        answers = new AnswerCounter();
         startId = ThreadLocalRandom.current().nextInt();
         deployFileOf(context).pauseIfRequested(context.getName(), "start");
         beganAtNanos = System.nanoTime();
@@ -140,6 +144,11 @@ public final class StartResultListener implements LifecycleListener {
     StartResultListener listener = of(context);
     WatchedWar war = listener == null ? null : listener.watchedWar;
     return WatchedFiles.haveChanged(context) || (war != null && war.awaitsDeploy());
+  }
+
+  static long failedAnswersOf(Context context) {
+    StartResultListener listener = of(context);
+    return listener == null ? 0 : listener.answers.failed();
   }
 
   static Map<String, Boolean> servletsAtStartOf(Context context) {

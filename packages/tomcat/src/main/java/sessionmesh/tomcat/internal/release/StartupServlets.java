@@ -44,7 +44,7 @@ final class StartupServlets {
    * an instance that the application has registered, as Spring's initializers do, and no public
    * method tells whether that one has started.
    */
-  private static boolean hasStarted(Wrapper wrapper) {
+  static boolean hasStarted(Wrapper wrapper) {
     try {
       // The method's type is in javax or in jakarta, and one jar serves both.
       if (Wrapper.class.getMethod("getServlet").invoke(wrapper) == null) return false;

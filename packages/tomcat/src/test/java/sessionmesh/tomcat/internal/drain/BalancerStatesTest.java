@@ -37,6 +37,8 @@ class BalancerStatesTest {
     "a balancer that has stopped,    a:UP:1/2 a:UP:1/1 - - - -,                       ''",
     "no weight,                      a:UP:0/1,                                        unused",
     "no weight in only one of two,   a:UP:0/1 b:UP:1/2,                               ''",
+    "a slow start of both,           a:UP:1/2 a:DOWN:1/1! a:UP:1/2 a:UP:1/1;_throttle=3%, backed",
+    "a drain after a slow start,     a:UP:1/2;_throttle=90% a:UP:1/1,                 alone",
     "another format,                 a:UP:1/2 a:UP:x/y,                               ''"
   })
   void verdictFollowsTheWeightsThatHaproxyTells(String name, String checks, String expected) {

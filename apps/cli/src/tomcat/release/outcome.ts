@@ -1,0 +1,78 @@
+/** The line of JSON with which `tomcat deploy` ends, for `session-mesh deploy` and `rollback`. */
+import { type ApplicationRow, placeOf } from "session-mesh/internal";
+
+/** A login script may have printed something before it on the same line. */
+const BEGINNING = '{"outcomeOf":"tomcat deploy"';
+
+/** A Tomcat, as `status` names it, and its release of an application. */
+export interface Running {
+  readonly place: string;
+  readonly release: string;
+}
+
+/** A field is absent if the command has ended before it was known. */
+export interface Outcome {
+  /** Such as `SM_RELEASE_REFUSED`. */
+  error?: string | undefined;
+  /** Such as `/shop`. */
+  app?: string;
+  /** The names of the releases before and after the command. */
+  from?: string;
+  to?: string;
+  /** Whether the host may have another WAR than before. */
+  isChanged?: boolean;
+  /** Of the WAR that the command has read. */
+  sha256?: string | undefined;
+  /** Whether the release fails its users on the Tomcats that run it. */
+  failsUsers?: boolean;
+  /** After a deploy: this Tomcat, and the others that have another WAR. */
+  place?: string;
+  behind?: readonly Running[];
+}
+
+export const lineOf = (outcome: Outcome): string =>
+  JSON.stringify({ outcomeOf: "tomcat deploy", ...outcome });
+
+export const isOutcome = (line: string): boolean => line.includes(BEGINNING);
+
+/** The last code of an error in this text. */
+export const errorCodeIn = (text: string): string | undefined =>
+  [...text.matchAll(/\((SM_\w+)\)/g)].at(-1)?.[1];
+
+/** Reads a host's output. With a terminal, its errors are on stdout, and its lines end in CRLF. */
+export function readOutcome(output: { readonly stdout: string; readonly stderr: string }): Outcome {
+  const line = output.stdout.split(/[\r\n]/).findLast(isOutcome);
+  // A connection can break in the middle of the line.
+  if (line?.endsWith("}")) {
+    try {
+      return JSON.parse(line.slice(line.indexOf(BEGINNING))) as Outcome;
+    } catch {
+      return {};
+    }
+  }
+  return line === undefined ? readSentences(`${output.stdout}\n${output.stderr}`) : {};
+}
+
+/** A host of 0.20 prints no JSON. */
+function readSentences(text: string): Outcome {
+  const error = errorCodeIn(text);
+  const sha256 = /SHA-256 of the WAR: (\w+)/.exec(text)?.[1];
+  const [, from, to = ""] = [...text.matchAll(/Release: (.*) -> (.*)/g)].at(-1) ?? [];
+  if (from === undefined) return { error, sha256 };
+  const isChanged = sha256 !== undefined || from !== to || error === "SM_RELEASE_LEFT";
+  return { error, sha256, from, to, isChanged };
+}
+
+/** The Tomcats among the rows of one application that have another WAR than this one. */
+export function behindOf(
+  rows: readonly ApplicationRow[],
+  war: { readonly name: string; readonly checksum?: string },
+): Running[] {
+  const deployed = rows.filter((row) => row.release && !row.isRemoved && !row.supersededBy);
+  // A jar of 0.20 reports only the release's name.
+  const hasWar = ({ checksum, release }: ApplicationRow): boolean =>
+    checksum && war.checksum ? checksum === war.checksum : release === war.name;
+  const current = new Set(deployed.filter(hasWar).map(placeOf));
+  const behind = deployed.filter((row) => !current.has(placeOf(row)));
+  return behind.map((row) => ({ place: placeOf(row), release: row.release! }));
+}
