@@ -191,8 +191,7 @@ class Locks implements SiteLock {
     const other = holders.find((line) => !line.includes(this.#id));
     // Two hosts can be Tomcats of one machine.
     if (holders.length > 0 && !other) return true;
-    const who =
-      other?.split(" ").slice(3).join(" ") ?? `a process that holds ${place.path}`;
+    const who = other?.split(" ").slice(3).join(" ") ?? `a process that holds ${place.path}`;
     throw new Stop(
       `the site is locked${place.host ? ` on ${place.host}` : ""} by ${printable(who)}. The lock ends with that command. Try again then.`,
     );

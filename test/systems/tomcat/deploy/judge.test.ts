@@ -68,6 +68,24 @@ describe.skipIf(missing ?? missingProxy)("a deploy", { timeout: 2 * PATIENCE_MS 
   const site = shareSite("10");
   const both = async () => [site().machine, await site().otherMachine()];
 
+  test("takes back a release whose cart fails within a minute, and status names it", async () => {
+    const shop = await openShop(await both());
+    const before = await shop.releases();
+    const deploy = shop.start(await site().wars.build("cartless"));
+    await deploy.untilPrinted(/Watching/, PATIENCE_MS);
+    await sleep(3_000);
+    expect(await ending(runNode([...BUILT, "status"]))).toMatch(
+      /\(one\) has answered \d+ of its users' last \d+ requests with 500/,
+    );
+    const output = await ending(deploy);
+    expect(output).toMatch(/^exit 1.*rolled back from.*REFUSED.*earlier release again/s);
+    expect(await shop.releases()).toEqual(before);
+    expect(new Set(shop.failures.map(({ status }) => status))).toEqual(new Set(["500"]));
+    const failedMs = shop.failures.at(-1)!.atMs - shop.failures[0]!.atMs;
+    console.info(`Users failed for ${failedMs} ms.\n${output}`);
+    expect(failedMs).toBeLessThan(60_000);
+  });
+
   test("passes a good release although a bot and one visitor get 500s", async () => {
     const shop = await openShop(await both());
     const visitor = await shop.logIn();
@@ -97,24 +115,6 @@ describe.skipIf(missing ?? missingProxy)("a deploy", { timeout: 2 * PATIENCE_MS 
     rmSync(outage);
     expect(await ending(deploy)).toMatch(/^exit 0.*Watching/s);
     expect(await shop.releases()).toEqual(["200 third", "200 third"]);
-  });
-
-  test("takes back a release whose cart fails within a minute, and status names it", async () => {
-    const shop = await openShop(await both());
-    const before = await shop.releases();
-    const deploy = shop.start(await site().wars.build("cartless"));
-    await deploy.untilPrinted(/Watching/, PATIENCE_MS);
-    await sleep(3_000);
-    expect(await ending(runNode([...BUILT, "status"]))).toMatch(
-      /\(one\) has answered \d+ of its users' last \d+ requests with 500/,
-    );
-    const output = await ending(deploy);
-    expect(output).toMatch(/^exit 1.*rolled back from.*REFUSED.*earlier release again/s);
-    expect(await shop.releases()).toEqual(before);
-    expect(new Set(shop.failures.map(({ status }) => status))).toEqual(new Set(["500"]));
-    const failedMs = shop.failures.at(-1)!.atMs - shop.failures[0]!.atMs;
-    console.info(`Users failed for ${failedMs} ms.\n${output}`);
-    expect(failedMs).toBeLessThan(60_000);
   });
 
   test("on three hosts, names those that a canary leaves out, and stops when the job runs again", async () => {
