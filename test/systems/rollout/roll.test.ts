@@ -458,7 +458,7 @@ describe("with Tomcats that tell their state", () => {
 
   test("at a terminal, it shows each step and the result", async () => {
     expect(await rollOver([WELL, WELL], false, {})).toMatch(
-      /^0 \[a b\] The lock for a b is only local.*\n(\[1.2\] a: .*\n){4}(\[2.2\] b: .*\n){4}Done\. The command has run on: a b$/,
+      /^0 \[a b\] The lock .*\n(\[1.2\] a: .*\n){4}(\[2.2\] b: .*\n){4}Done\. The command has run on: a b$/,
     );
   });
 

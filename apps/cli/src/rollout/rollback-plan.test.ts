@@ -4,7 +4,10 @@ import { type HostHistory, lastDeployed, planEarlier, planRollback } from "./rol
 
 const release = (name: string) => ({ name, sha256: name, file: `/${name}` });
 
-/** Each host is CURRENT/PREVIOUS, with ! if its last deploy was undone, ?! if it failed, or - without a WAR. */
+/**
+ * Each host is CURRENT/PREVIOUS, or - without a WAR. It ends with ! if its last deploy was undone,
+ * and with ?! if it also knows that this deploy had failed.
+ */
 function plan(site: string): string {
   const hosts = site.split(" ").map((word, index): HostHistory => {
     const [current = "", previous] = word.replace(/\??!/, "").split("/");

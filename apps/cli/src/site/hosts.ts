@@ -94,7 +94,7 @@ export class Hosts {
   async open(lock: SiteLock): Promise<void> {
     this.#lock = lock;
     if (lock.forcedOn) {
-      this.#refuseLogin(lock.forcedOn, "sshd has run a forced command");
+      this.#refuseLogin(lock.forcedOn, "sshd has a forced command");
       this.requireNoProblem();
     }
     await this.stage("own", this.own);

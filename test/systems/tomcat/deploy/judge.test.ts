@@ -12,7 +12,7 @@ import { answerOf, type Machine, PATIENCE_MS } from "./machine.js";
 import { missing, shareSite } from "./site.js";
 
 const [BACKEND = ""] = blocksOf(
-  sectionOf("docs/guides/TOMCAT.md", "6. Configure Apache and the load balancer"),
+  sectionOf("docs/guides/TOMCAT-BY-HAND.md", "6. Configure Apache and the load balancer"),
   "haproxy",
 );
 
