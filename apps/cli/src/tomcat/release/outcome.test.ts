@@ -35,7 +35,7 @@ test("a Tomcat is behind if it has another WAR, even under the same name", () =>
     { node: "earlier jar", release: "1" },
     { node: "undeployed", release: "1", isRemoved: true },
     { node: "without it" },
-  ] as ApplicationRow[];
+  ].map((row) => ({ name: "/shop", state: "serving", ...row }) as ApplicationRow);
   expect(behindOf(rows, { name: "2", checksum: "b" }).map(({ place }) => place)).toEqual([
     "namesake",
     "earlier jar",
