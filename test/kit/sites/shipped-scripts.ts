@@ -13,7 +13,7 @@ export const inClone = (text: string): string => text.replaceAll(INSTALLED, join
  * also ignores the long lines of `unlessForced`. test/systems/rollout tries both with a real sshd.
  */
 const PRELUDES: Readonly<Record<string, string>> = {
-  ssh: '[ "$1 $2" != "-v -N" ] && [ ${#2} -lt 100000 ] || exit 0',
+  ssh: '[ "$1 $2" != "-v -N" ] && [ $((${#2} + ${#3})) -lt 100000 ] || exit 0',
 };
 
 /** Writes shell scripts that stand in for programs, and returns a PATH that finds them first. */

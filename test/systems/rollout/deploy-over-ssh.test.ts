@@ -35,10 +35,10 @@ const ONLY_DEPLOY = "/run/bin/session-mesh tomcat deploy ./shop.war";
 
 test("a deploy reads each outcome behind a talkative login script, and removes its copies", async () => {
   const chatty = {
-    boot: "echo 'case $BASH_EXECUTION_STRING in *deploy*) printf hi; esac' >home/.bashrc",
+    boot: "echo 'printf Welcome' >home/.bashrc",
   };
   const { site, copies } = await openSite([chatty, {}]);
-  expect(await site.run("one", DEPLOY)).toBe("0 a: 1 -> 2; b: 1 -> 2");
+  expect(await site.run("one", DEPLOY)).toMatch(/^0 a: 1 -> 2; b: 1 -> 2; .*through ssh\.$/);
   expect([site.ran(), copies()]).toEqual([
     ["new;", "new;"],
     [false, false],
@@ -96,9 +96,9 @@ test("neither a read-only WAR nor a read-only copy of an earlier deploy stops a 
   expect(site.ran()).toEqual(["new;new;", "new;new;"]);
 });
 
-test("a WAR that lies in a host's home directory is not taken for a copy", async () => {
+test.each([0o644, 0o444])("a WAR in a host's home is not taken for a copy (mode %i)", async (mode) => {
   const { site, put, copies } = await openSite();
-  expect(await site.run("one", ["deploy", put(0, "shop.war")])).toMatch(/^0 /);
+  expect(await site.run("one", ["deploy", put(0, "shop.war", mode)])).toMatch(/^0 /);
   expect([site.ran(), copies()]).toEqual([
     ["old;", "old;"],
     [true, false],

@@ -54,7 +54,7 @@ export interface Started {
 export function start(
   words: readonly string[],
   shown: Shown,
-  input: IOType,
+  input: IOType | number,
   source?: Source,
 ): Started {
   const script = `${survivesHangUp() ? "trap '' HUP; " : ""}exec "$@"`;
@@ -154,6 +154,8 @@ export function causeOf({ code, stdout, stderr }: Result, ifOff: string): string
     return "sudo requires a terminal. Set RequestTTY force in ssh's configuration, or !requiretty in sudoers.";
   if (SUDO_REFUSAL.test(output))
     return "sudo has refused the command. Allow it there without a password.";
+  if (/^scp: Received message too long/m.test(stderr))
+    return "A login script prints something there, which breaks scp. Let it print only at a terminal.";
   if (/No space left on device|Disk quota exceeded|write remote .*: Failure/.test(output))
     return "Its disk seems to be full.";
   if (code === SSH_FAILED) return "ssh has failed, or has lost its connection.";

@@ -15,7 +15,7 @@ import {
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { IF_OFF } from "./deploy-on-hosts.js";
-import { stepsAt, Stop, warn } from "./progress.js";
+import { stepsAt, Stop, warn, warnFrom } from "./progress.js";
 import type { SiteLock } from "./site-lock.js";
 import {
   addressOf,
@@ -25,11 +25,12 @@ import {
   quoted,
   type Result,
   run,
-  SSH_FAILED,
+  SSH_FAILED, start,
   unlessForced,
 } from "./ssh.js";
 
 const OWNER_WRITES = 0o200;
+const COPIED = "session-mesh-copied";
 
 export class WarCopies {
   readonly #war: string;
@@ -77,25 +78,46 @@ export class WarCopies {
     const target = `${host.slice(0, -address.length)}${bracketed(address)}:`;
     const before = changedAtOf(this.#war);
     let result = await run(["scp", source, target], "all", { host });
-    if (/Permission denied\s*$/m.test(result.stderr) && !this.#lock.isForced(host)) {
-      warn(`${host}: removing a read-only ${basename(source)}, and copying again.`);
-      if ((await this.#removeOn(host)).code === 0)
-        result = await run(["scp", source, target], "all", { host });
-    }
     // Before OpenSSH 9, scp exits with 1 even if ssh has failed.
     if (/^lost connection/m.test(result.stderr)) result = { ...result, code: SSH_FAILED };
+    if (result.code !== 0 && !hasNotRun(result) && !this.#lock.isForced(host)) {
+      const second = await this.#copyThroughShell(host);
+      warnFrom(host, second.stderr);
+      if (second.stdout.includes(COPIED)) {
+        warn(`${host}: scp has failed, so the WAR was copied through ssh.`);
+        result = second;
+      }
+    }
     // If the WAR lies in that home directory, scp has written it onto itself.
     if (!hasNotRun(result) && changedAtOf(this.#war) === before) this.#hosts.add(host);
     if (result.code !== 0)
       throw new Stop(`the WAR was not copied to ${host}. ${causeOf(result, IF_OFF)}`);
   }
 
-  /** Spares the user's own WAR, and the file with the identity `kept`. */
-  #removeOn(host: string, kept = ""): Promise<Result> {
+  /** Unlike scp, this works behind a login script that prints, and replaces a read-only copy. */
+  async #copyThroughShell(host: string): Promise<Result> {
+    const part = ".session-mesh-upload.$$";
+    const replace = `cat >${part} && mv -f ${part} ${this.#file} || { rm -f ${part}; exit 1; }`;
+    const copy = this.#unlessOriginal(replace, `cmp -s - ${this.#file}`);
+    const file = openSync(this.#war, "r");
+    try {
+      const words = ["ssh", "-T", host, unlessForced(`${copy} && echo ${COPIED}`)];
+      return await start(words, "nothing", file).result;
+    } finally {
+      closeSync(file);
+    }
+  }
+
+  /** Spares the file with the identity `kept`. */
+  #removeOn(host: string, kept: string): Promise<Result> {
+    const remove = `[ "$(${this.#stat()})" = ${quoted(kept)} ] || rm -f ${this.#file}`;
+    return run(["ssh", host, unlessForced(this.#unlessOriginal(remove, ":"))]);
+  }
+
+  /** The file in the home directory may be the user's own WAR, if the command runs on that host. */
+  #unlessOriginal(script: string, ifOriginal: string): string {
     const { ino, size } = statSync(this.#war, { bigint: true, throwIfNoEntry: false }) ?? {};
-    const spared = `'${ino} ${size} '* | ${quoted(kept)}`;
-    const script = `case "$(${this.#stat()})" in ${spared}) ;; *) rm -f ${this.#file} ;; esac`;
-    return run(["ssh", host, unlessForced(script)]);
+    return `case "$(${this.#stat()})" in '${ino} ${size} '*) ${ifOriginal} ;; *) ${script} ;; esac`;
   }
 
   async #identityOn(host: string): Promise<string | undefined> {
@@ -104,7 +126,7 @@ export class WarCopies {
   }
 
   #stat(): string {
-    return `LC_ALL=C stat -Lc '%i %s %.9Y' ${this.#file}`;
+    return `LC_ALL=C stat -Lc '%i %s %.9Y' ${this.#file} 2>/dev/null`;
   }
 }
 
