@@ -96,14 +96,17 @@ test("neither a read-only WAR nor a read-only copy of an earlier deploy stops a 
   expect(site.ran()).toEqual(["new;new;", "new;new;"]);
 });
 
-test.each([0o644, 0o444])("a WAR in a host's home is not taken for a copy (mode %i)", async (mode) => {
-  const { site, put, copies } = await openSite();
-  expect(await site.run("one", ["deploy", put(0, "shop.war", mode)])).toMatch(/^0 /);
-  expect([site.ran(), copies()]).toEqual([
-    ["old;", "old;"],
-    [true, false],
-  ]);
-});
+test.each([0o644, 0o444])(
+  "a WAR in a host's home is not taken for a copy (mode %i)",
+  async (mode) => {
+    const { site, put, copies } = await openSite();
+    expect(await site.run("one", ["deploy", put(0, "shop.war", mode)])).toMatch(/^0 /);
+    expect([site.ran(), copies()]).toEqual([
+      ["old;", "old;"],
+      [true, false],
+    ]);
+  },
+);
 
 test.each([
   ["of its own", "", [false, true]],

@@ -25,7 +25,8 @@ import {
   quoted,
   type Result,
   run,
-  SSH_FAILED, start,
+  SSH_FAILED,
+  start,
   unlessForced,
 } from "./ssh.js";
 
