@@ -33,11 +33,19 @@ const PASSWORD = `<Location />
 const TO_HTTPS = "RewriteRule ^ https://%{SERVER_NAME}%{REQUEST_URI} [END,NE,R=permanent]\n";
 const ROOT_LOCATION = "<Location />\n  ProxyPass http://127.0.0.1:8080/shop/\n</Location>\n";
 
+/** A root application that sends every request to HTTPS. */
+const ROOT_REDIRECTS = `cd /opt/tomcat 2>/dev/null || cd /var/lib/tomcat10; mkdir -p new/WEB-INF
+  echo '<web-app><security-constraint><web-resource-collection><url-pattern>/*</url-pattern>
+    </web-resource-collection><user-data-constraint><transport-guarantee>CONFIDENTIAL</transport-guarantee>
+    </user-data-constraint></security-constraint></web-app>' >new/WEB-INF/web.xml
+  mv new/WEB-INF webapps/ROOT; systemctl restart tomcat10 || systemctl restart tomcat`;
+
 const whyNot = await whyNoPlainSite();
 if (whyNot) process.stderr.write(`The checks of setup are not tested: ${whyNot}\n`);
 
 const site = new PlainSite();
 let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
+let crowd: Crowd | undefined;
 
 /** The lines of each machine's default virtual host, and a further site. */
 async function configure(first: string, second = first, other = ""): Promise<void> {
@@ -68,7 +76,10 @@ describe.skipIf(whyNot)("setup", { timeout: 10 * MINUTES }, () => {
     for (const machine of site.machines) await untilPasses(machine, "curl -fs localhost/shop/");
   }, 10 * MINUTES);
 
-  afterAll(() => site.close(), MINUTES);
+  afterAll(async () => {
+    await crowd?.leave();
+    await site.close();
+  }, 6 * MINUTES);
 
   test("reports every problem in one run", async () => {
     await two.run(`cp shop-2.war /opt/tomcat/webapps/shop.war; systemctl restart tomcat
@@ -162,15 +173,48 @@ describe.skipIf(whyNot)("setup", { timeout: 10 * MINUTES }, () => {
     await site.onAll("systemctl restart apache2");
     site.servers = ["10.0.0.1:443 ssl verify none", "10.0.0.2:443 ssl verify none"];
     await site.balanceBy(OLD_CHECK);
+    await site.onAll(`${ROOT_REDIRECTS}; mkdir /etc/systemd/system/apache2.service.d
+      printf '[Service]\\nRestart=always' >/etc/systemd/system/apache2.service.d/own.conf; systemctl daemon-reload`);
+    for (const machine of site.machines)
+      await untilPasses(machine, "curl -sI localhost:8080/META-INF/x | grep -q 302");
     const output = await site.follow(SETUP);
-    expect(output).toMatch(/^exit 0/);
+    expect(output).toMatch(/^exit 0.*admin@web2: Warning: .*ExecStop/s);
+    expect(output).not.toContain("still run");
     expect(blocksIn(output)).toHaveLength(1);
     expect(one.read("/etc/session-mesh/site.conf")).toContain("sudo=yes");
     // scp cannot work with a login script that prints.
     await two.run("rm /home/admin/.bashrc");
-    const crowd = new Crowd(site.url, 20);
-    const deployed = await site.try("session-mesh deploy shop-2.war").finally(() => crowd.leave());
-    expect(deployed).toMatch(/^exit 0/);
+    crowd = new Crowd(site.url, 20);
+    expect(await site.try("session-mesh deploy shop-2.war")).toMatch(/^exit 0/);
     expect(crowd.takeHarm()).toEqual(NO_HARM);
+  });
+
+  test("upgrades a Tomcat that shutdown.sh stops, beside the folder of an old one", async () => {
+    await two.run(
+      "cp -a /opt/tomcat /opt/tomcat.bak; echo >>/opt/tomcat/lib/session-mesh-tomcat10.jar",
+    );
+    const output = await site.try("session-mesh upgrade session-mesh.deb");
+    expect(output).toMatch(/^exit 0.*admin@web2: Stopping Tomcat/s);
+    expect(crowd!.takeHarm()).toEqual(NO_HARM);
+    expect(await two.run("systemctl cat tomcat")).not.toContain("session-mesh-step");
+  });
+
+  test("upgrade does not end well while a host that has the package is down", async () => {
+    await one.run("systemctl stop tomcat10");
+    expect(await site.try("session-mesh upgrade session-mesh.deb --wait 3")).toMatch(
+      /^exit 1.*web1 does not serve/s,
+    );
+    await one.run("systemctl start tomcat10");
+    await untilPasses(one, "curl -fs localhost:8080/shop/");
+  });
+
+  test("removes that site, although its root application answers the route", async () => {
+    const output = await site.follow("session-mesh remove --discard-sessions");
+    expect(output).toMatch(/^exit 0/);
+    expect(crowd!.takeHarm().failed).toEqual([]);
+    await site.onAll("test ! -e /etc/apache2/conf-enabled/session-mesh-ready.conf");
+    await two.run(
+      "test ! -e /usr/bin/session-mesh -a ! -e /opt/tomcat/lib/session-mesh-tomcat10.jar",
+    );
   });
 });

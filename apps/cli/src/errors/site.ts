@@ -76,6 +76,10 @@ export const SITE_ERRORS = {
     remedy:
       "Deploy the same WAR on both, or if they are different applications, see docs/guides/TOMCAT-MAINTENANCE.md#several-instances-on-a-machine.",
   },
+  SM_SITE_APP_FAILED: {
+    problem: "{app} has failed in its connected Tomcat, and could fail in the next one too.",
+    remedy: "Read Tomcat's log there, and repair or undeploy that application first.",
+  },
   SM_SITE_OTHER_INSTANCE: {
     problem: "{app} has another `sessionMeshInstance` than on {other}, so it would share nothing.",
     remedy: "Give both the same line in conf/catalina.properties.",
@@ -122,6 +126,11 @@ export const SITE_ERRORS = {
   SM_SITE_NO_CHECKS: {
     problem: "After {minutes} minutes, the load balancer does not check {hosts} regularly.",
     remedy: "Reload it with the lines above, and run the same command again.",
+  },
+  SM_SITE_SLOW_CHECKS: {
+    problem: "Its health checks come every {seconds} s, so requests would fail when Tomcat stops.",
+    remedy:
+      "Delete `inter` and `fall` from HAProxy's server lines, or see docs/guides/PROXIES.md#slow-health-checks, and run the same command again.",
   },
   SM_SITE_STILL_CHECKED: {
     problem: "After {minutes} minutes, the readiness route of {hosts} is still being checked.",

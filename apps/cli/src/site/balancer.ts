@@ -26,6 +26,10 @@ export interface Check {
   readonly hasOtherPorts: boolean;
 }
 
+/** A server's own settings outrank those of `default-server`. */
+const SERVER_LINES =
+  "Delete check, no-check, inter, fall, rise, port and addr from each server line, and keep all cookie settings.";
+
 const block = (lines: readonly string[]): string =>
   `\n${lines.map((line) => `  ${line}\n`).join("")}`;
 
@@ -42,7 +46,9 @@ export function holdText(): string {
     "default-server no-check",
   ];
   return `In HAProxy's backend, put these lines in place of the health check and the retries, above
-the server lines. Delete the word check from each server line, and keep all cookie settings.
+the server lines.
+${SERVER_LINES}
+A stick-table needs peers, or the reload itself logs its users out.
 ${block(lines)}`;
 }
 
@@ -64,7 +70,8 @@ export function checkText({ app }: Site, { name, hasTls, hasOtherPorts }: Check)
       "Another backend that leads to these hosts keeps its own check, and needs the http-request line too.",
   ].filter(Boolean);
   return `In HAProxy's backend, put these lines in place of the old health check or the lines that held
-the requests, above the server lines. Keep all cookie settings, and a server line for each host.
+the requests, above the server lines. Each host needs one.
+${SERVER_LINES}
 ${block(lines)}${notes.map((note) => `\n${note}\n`).join("")}`;
 }
 

@@ -36,7 +36,8 @@ export function withSite(text: string, site: Site): string {
       );
       return old.test(all) ? all.replace(old, () => line) : `${all}${line}\n`;
     },
-    text.replace(/(?<=[^\n])$/, "\n"),
+    // `page` and `app` exclude each other.
+    text.replace(/^[ \t]*(export\s+)?page\s*=/m, "# $&").replace(/(?<=[^\n])$/, "\n"),
   );
 }
 

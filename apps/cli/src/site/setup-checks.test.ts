@@ -32,6 +32,7 @@ const port = (number: number, more: Partial<Port>): Port => ({
   apps: ["/shop"],
   openFor: ["", "shop"],
   isOpenByAddress: true,
+  statuses: [404],
   ifHidden: `hidden on ${number}`,
   ...more,
 });
@@ -40,13 +41,15 @@ interface Host {
   readonly apps?: SharedApp[];
   readonly ports?: Port[];
   readonly isConnected?: boolean;
+  readonly failed?: string[];
+  readonly running?: string[];
 }
 
 const siteOf = (...hosts: Host[]) =>
   new Map(
-    hosts.map(({ apps = [], ports, isConnected }, at) => [
+    hosts.map(({ apps = [], ports, ...more }, at) => [
       `web${at + 1}`,
-      { tomcat: { apps, isConnected }, ports } as unknown as HostFacts,
+      { tomcat: { apps, ...more }, ports } as unknown as HostFacts,
     ]),
   );
 
@@ -74,6 +77,17 @@ describe("applications", () => {
   ])("a second host with %s", (_, apps, problems) => {
     const site = siteOf({ apps: [root, app("/shop")] }, { apps });
     expect(idsOf(applicationProblems(site, "shop"))).toEqual(problems);
+  });
+
+  test("one that has failed in a connected Tomcat stops the setup, if it runs in a plain one", () => {
+    const apps = [app("/shop"), app("/mail")];
+    const problemsWith = (...running: string[]) =>
+      applicationProblems(
+        siteOf({ apps, isConnected: true, failed: ["/mail"] }, { apps, running }),
+        "/shop",
+      );
+    expect(idsOf(problemsWith("/shop", "/mail##2"))).toEqual(["web1 APP_FAILED"]);
+    expect(problemsWith("/shop")).toEqual([]);
   });
 
   test("connected hosts may have different releases", () => {

@@ -80,10 +80,24 @@ export function applicationProblems(facts: Facts, app: string): Problem[] {
       return isApart ? [[host, errorMessage("SM_SITE_OTHER_INSTANCE", values)]] : [];
     });
   });
-  return [...lacking, ...differing];
+  return [...lacking, ...differing, ...spreadProblems(facts)];
+}
+
+/** An earlier run may have broken an application, which must not happen on the next host too. */
+function spreadProblems(facts: Facts): Problem[] {
+  const working = [...facts.values()].flatMap(({ tomcat }) => {
+    const runs = ({ name }: SharedApp) => tomcat?.running?.some((it) => it.split("##")[0] === name);
+    return tomcat && !tomcat.isConnected ? tomcat.apps.filter((app) => runs(app) ?? true) : [];
+  });
+  return [...facts].flatMap(([host, { tomcat }]) =>
+    (tomcat?.failed ?? [])
+      .filter((app) => working.some(({ sharedName }) => sharedName === app))
+      .map((app): Problem => [host, errorMessage("SM_SITE_APP_FAILED", { app })]),
+  );
 }
 
 function differ(a: SharedApp, b: SharedApp): boolean {
+  if (a.isStock && b.isStock) return false;
   if (a.war && b.war) return a.war !== b.war;
   return a.code !== b.code;
 }

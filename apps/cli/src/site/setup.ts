@@ -20,6 +20,9 @@ import { awaitReturn, requireClearance, survey } from "./turns.js";
 
 type Flags = Given<"setup">;
 
+const NO_HOLD =
+  "No session needs a hold. Other requests can fail in a restart, unless HAProxy has a health check and `option redispatch`.";
+
 /** A host that has passed all checks. */
 interface Host extends HostFacts {
   readonly name: string;
@@ -44,6 +47,8 @@ export function setUpSite(flags: Flags): Promise<void> {
     const plan = await checkEverything(hosts, given, flags);
     sayPlan(plan);
     const hasUsers = !flags.discardSessions && plan.all.some(({ tomcat }) => tomcat.hasUsers);
+    const hasRestart = plan.all.some(({ tomcat }) => !tomcat.isConnected);
+    if (hasRestart && !hasUsers && !flags.held) say(NO_HOLD);
     if (flags.dryRun) return sayLines(plan, hasUsers);
     const isHeld = flags.held || (hasUsers && flags.hold && (await confirmHold(hosts)));
     await startSidecars(hosts, plan);
@@ -55,6 +60,9 @@ export function setUpSite(flags: Flags): Promise<void> {
       );
       await awaitChecks(plan.site);
     }
+    for (const [host, seconds] of await hosts.check((each) => hosts.ask(each, "slowChecks", null)))
+      if (seconds) hosts.addProblem(host, errorMessage("SM_SITE_SLOW_CHECKS", { seconds }));
+    hosts.requireNoProblem();
     say(`Done. Keep a safe copy of ${plan.all[0]!.name}:${TOKEN_FILE} off these machines.`);
     say(`Deploy with: session-mesh deploy${laterFlags} FILE.war`);
   });
@@ -156,7 +164,8 @@ async function startSidecars(hosts: Hosts, { site, all }: Plan): Promise<void> {
   });
   hosts.requireNoProblem();
   for (const { host, status, seen } of await survey(site)) {
-    const isOpen = status === 200 || (status === 404 && !byName.get(host)!.tomcat.isConnected);
+    const tried = byName.get(host)!.ports?.flatMap(({ statuses }) => statuses) ?? [];
+    const isOpen = [200, ...tried].some((each) => each === status);
     if (!isOpen) hosts.addProblem(host, errorMessage("SM_SITE_CANNOT_ASK", { seen }));
   }
   hosts.requireNoProblem();

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Situation } from "session-mesh/internal";
 import { awaitTurn, textOf } from "../rollout/obstacles.js";
-import { Stop, warn } from "../rollout/progress.js";
+import { Stop } from "../rollout/progress.js";
 import { type Before, findingsAfter, isStarting } from "../rollout/roll-checks.js";
 import { PAUSE_SECONDS, type Site } from "../rollout/site-file.js";
 import { askHost, type HostState, namesApplication, questionOf } from "../rollout/survey.js";
@@ -12,7 +12,7 @@ import { WAIT_SECONDS } from "../tomcat/release/war-replacement.js";
 const POLL_MS = 1_000;
 
 export interface TurnRules {
-  /** The hosts whose Tomcat has no readiness route now. It answers 404 there while it serves. */
+  /** The hosts whose Tomcat has no readiness route now. Only a server error there means that it is down. */
   readonly plain: ReadonlySet<string>;
   /** The load balancer makes a host's users wait for it. */
   readonly holdsRequests: boolean;
@@ -38,6 +38,15 @@ export async function requireClearance(
   const [obstacle] = (await awaitTurn(look)).obstacles;
   const down = states.filter(({ verdict }) => verdict !== "serves").map(({ seen }) => ` ${seen}.`);
   if (obstacle) throw new Stop(textOf(obstacle) + down.join(""));
+  return beforeOf(site, host, later, states);
+}
+
+function beforeOf(
+  site: Site,
+  host: string,
+  later: readonly string[],
+  states: readonly HostState[],
+): Before {
   return {
     own: states.find((each) => each.host === host)!,
     ahead: states.filter((each) => later.includes(each.host)),
@@ -53,14 +62,20 @@ export async function awaitReturn(site: Site, before: Before, rules: TurnRules):
   let now = await ask();
   while ((now.verdict !== "serves" || isStarting(before, now)) && performance.now() < untilMs)
     now = await sleep(POLL_MS).then(ask);
-  for (const { weight, text } of findingsAfter(before, now)) {
-    if (weight !== "warning") throw new Stop(text);
-    warn(`Warning: ${text}`);
-  }
+  const [finding] = findingsAfter(before, now);
+  if (finding) throw new Stop(finding.text);
   if (!rules.holdsRequests) await sleep((site.pause ?? PAUSE_SECONDS) * 1_000);
 }
 
+/** Throws unless the hosts that an earlier run has changed work as well as those that are `ahead`. */
+export async function requireNoSpread(site: Site, ahead: readonly string[]): Promise<void> {
+  const states = await survey(site);
+  const rules = { plain: new Set<string>(), holdsRequests: true };
+  for (const own of states.filter(({ host }) => !ahead.includes(host)))
+    await awaitReturn(site, beforeOf(site, own.host, ahead, states), rules);
+}
+
 function judged(state: HostState, { plain }: TurnRules): HostState {
-  if (plain.has(state.host)) return state.status === 404 ? { ...state, verdict: "serves" } : state;
-  return state;
+  const answers = plain.has(state.host) && (state.status ?? 500) < 500;
+  return answers ? { ...state, verdict: "serves" } : state;
 }

@@ -8,7 +8,7 @@ import { withHosts } from "./hosts.js";
 import { readPackage } from "./own-package.js";
 import { unlistedNodes, versionBetween } from "./setup-checks.js";
 import { machineId } from "./steps/machine-facts.js";
-import { awaitReturn, requireClearance, survey } from "./turns.js";
+import { awaitReturn, requireClearance, requireNoSpread, survey } from "./turns.js";
 
 const RULES = { plain: new Set<string>(), holdsRequests: false };
 
@@ -34,6 +34,7 @@ export function upgradeSite(flags: Given<"upgrade">): Promise<void> {
     const turns = site.hosts
       .filter((it) => !facts.get(it)!.isCurrent)
       .sort((a, b) => rank(a) - rank(b));
+    await requireNoSpread(site, turns);
     if (turns.length > 0) await requireClearance(site, turns[0]!, turns.slice(1), RULES);
     say(`No problem found. The package has version ${version}.`);
     for (const host of site.hosts) {

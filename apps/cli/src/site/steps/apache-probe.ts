@@ -16,7 +16,8 @@ import { ownAddresses } from "./machine-facts.js";
 /** Its folder exists at every boot, so Apache starts even if a power failure has left the file. */
 const LOG = "/run/session-mesh-trial.log";
 const HEADER = "Session-Mesh-Trial";
-const FORMAT = `%{${HEADER}}i %<s %v %<R %<{BALANCER_NAME}e %<{JK_WORKER_TYPE}n %<f`;
+const NOTES = "%<{proxy-source-port}n %<{BALANCER_NAME}e %<{JK_WORKER_TYPE}n";
+const FORMAT = `%{${HEADER}}i %<s %v %<R ${NOTES} %<f`;
 
 const ANSWER_MS = 10_000;
 const POLL_MS = 50;
@@ -44,6 +45,8 @@ export interface Probe {
 export interface Mapping {
   readonly status: number;
   readonly virtualHost: string;
+  /** Whether mod_proxy_http has sent the request on, so that the status is not Apache's own. */
+  readonly isPassedOn: boolean;
   /** Whether mod_jk has taken the request. */
   readonly isJk: boolean;
   /** A balancer of mod_proxy or mod_jk has chosen the Tomcat, and may choose another next time. */
@@ -163,11 +166,13 @@ async function send(listener: Listener, request: Probe, id: string): Promise<boo
 }
 
 function mappingIn(line: string): Mapping {
-  const [, status, virtualHost = "", handler, balancer, jkWorker, file = ""] = line.split(" ");
+  const [, status, virtualHost = "", handler, source, balancer, jkWorker, file = ""] =
+    line.split(" ");
   const url = file.startsWith("proxy:") ? file.slice("proxy:".length) : "";
   return {
     status: Number(status),
     virtualHost,
+    isPassedOn: source !== "-",
     isJk: handler === "jakarta-servlet",
     isBalanced: balancer !== "-" || jkWorker === "lb",
     target: URL.canParse(url) ? new URL(url) : undefined,

@@ -67,6 +67,7 @@ export function routeText(connector: Connector): string {
   return `# From "session-mesh setup": the load balancer's health check of Tomcat.
 ${modules.join("")}<Location ${ROUTE}>
   ${proxyLine(connector)}
+  ProxyErrorOverride Off
 </Location>
 `;
 }

@@ -7,7 +7,14 @@ import { listenProblem } from "../../machine/address.js";
 import type { Site } from "../../rollout/site-file.js";
 import { ROUTE } from "../stage.js";
 import { findListeners, inTrial, type Listener, type Mapping, probe } from "./apache-probe.js";
-import { APACHE, type Connector, isActive, proxyLine, ROUTE_FILE, routeText } from "./apache-route.js";
+import {
+  APACHE,
+  type Connector,
+  isActive,
+  proxyLine,
+  ROUTE_FILE,
+  routeText,
+} from "./apache-route.js";
 
 /** With more virtual hosts, `--site` must name the right one. */
 const NAMES_MAX = 100;
@@ -24,6 +31,8 @@ export interface Port {
   /** The `Host` headers with which the route reaches Tomcat. The empty one stands for none. */
   readonly openFor: readonly string[];
   readonly isOpenByAddress: boolean;
+  /** What Tomcat has answered there. */
+  readonly statuses: readonly number[];
   /** The problem and the lines that mend it, in case the check needs another name. */
   readonly ifHidden: string;
 }
@@ -81,14 +90,19 @@ async function reachOf(
   let leadsElsewhere = false;
   for (const name of candidates) {
     for (const path of fronts) {
-      const mapping = await probe(listener, { method: "HEAD", path, name, headers });
-      if (!mapping?.target && !mapping?.isJk) continue;
+      const ask = async (end: string): Promise<Mapping | undefined> => {
+        const found = await probe(listener, { method: "HEAD", path: path + end, name, headers });
+        return found?.target || found?.isJk ? found : undefined;
+      };
+      // Tomcat refuses the first path itself, so no application makes a session for it.
+      const mapping = (await ask("META-INF/")) ?? (await ask(""));
+      if (!mapping) continue;
       if (!(await isOwnTomcat(mapping, connectors))) {
         leadsElsewhere = true;
         continue;
       }
       names.add(name);
-      const reached = mapping.target?.pathname ?? path;
+      const reached = mapping.target?.pathname.replace(/META-INF\/$/, "") ?? path;
       for (const app of paths) if (encodeURI(app.replace(/\/?$/, "/")) === reached) apps.add(app);
     }
   }
@@ -113,13 +127,16 @@ async function tryRoute(
   connectors: readonly Connector[],
 ): Promise<Omit<Port, "isUsed">> {
   const { address, port, isTls, files } = listener;
-  const open: string[] = [];
+  const open = new Map<string, number>();
   let hidden: Mapping | undefined;
   for (const name of new Set([address, "", ...names])) {
     const mapping = await probe(listener, { method: "GET", path: ROUTE, name });
     const isMapped =
       mapping?.target?.pathname === ROUTE && (await isOwnTomcat(mapping, connectors));
-    if (isMapped && [200, 404].includes(mapping.status)) open.push(name);
+    // A plain Tomcat lets its root application answer, which may redirect or ask for a password.
+    const isTomcats = mapping?.isPassedOn && mapping.status < 500;
+    if (isMapped && (isTomcats || [200, 404].includes(mapping.status)))
+      open.set(name, mapping.status);
     else hidden = mapping ?? hidden;
   }
   const file = files.get(hidden?.virtualHost ?? "");
@@ -130,8 +147,9 @@ async function tryRoute(
     isTls,
     names: reach.names.filter(Boolean),
     apps: reach.apps,
-    openFor: open.filter((name) => name !== address),
-    isOpenByAddress: open.includes(address),
+    openFor: [...open.keys()].filter((name) => name !== address),
+    isOpenByAddress: open.has(address),
+    statuses: [...open.values()],
     ifHidden: `${errorMessage("SM_SITE_ROUTE_HIDDEN", values)}\n${mendingLines(connectors[0]!)}`,
   };
 }
@@ -148,7 +166,7 @@ function obstacleOf(mapping: Mapping | undefined): string {
 
 function mendingLines(connector: Connector): string {
   const secret = connector.secret && "THE-CONNECTORS-SECRET";
-  return `  # Above all rewrite rules. If an <If> redirects, exempt this path in its condition too.
+  return `  # Above all rewrite rules. Also exempt this path from an <If> or <Location> with a Redirect.
   <IfModule rewrite_module>
     RewriteRule ^${ROUTE}$ - [END]
   </IfModule>

@@ -8,9 +8,9 @@ import { setupError } from "../../host/setup-error.js";
 import { listenProblem } from "../../machine/address.js";
 import { installAndWatch } from "../../tomcat/connect.js";
 import { keepingSessions } from "../../tomcat/keep/keep-sessions.js";
-import { requireUnit } from "./machine-facts.js";
+import { requireUnit, sidecarReport } from "./machine-facts.js";
 import { INSTALLED, runCommand } from "./package.js";
-import { guarded, stopApache } from "./recovery.js";
+import { guarded, noteSaving, stopApache } from "./recovery.js";
 
 const POLL_MS = 500;
 const SIDECARS_SECONDS = 120;
@@ -66,10 +66,19 @@ export async function connect(plan: Connection): Promise<void> {
   await guarded({ kind: "connect", tomcats }, async () => {
     if (plan.discardSessions) await stopApache().then(() => installAndWatch(flags));
     else
-      await keepingSessions({ ...flags, keepSessions, hold }, async (kept) => {
+      await keepingSessions({ ...flags, keepSessions, hold, onSave: noteSaving }, async (kept) => {
         await installAndWatch(flags, kept);
       });
   });
+}
+
+/** The seconds between health checks, if a stopping Tomcat could not wait for enough of them. */
+export async function slowChecks(): Promise<number | undefined> {
+  const facts = (await sidecarReport())?.tomcatFacts ?? [];
+  const slow = facts.find(
+    ({ checkIntervalMs = 0, noticeMs }) => noticeMs && checkIntervalMs * 2 + 1_000 > noticeMs,
+  );
+  return slow && Math.round(slow.checkIntervalMs! / 1_000);
 }
 
 /** Sessions are adopted only while all sidecars are ready. */

@@ -3,21 +3,20 @@ import { say } from "../../host/changes.js";
 import { setupError } from "../../host/setup-error.js";
 import { disableService } from "../../machine/service.js";
 import { refuseLiveSessions } from "../../tomcat/install/live-sessions.js";
-import { findBases } from "../../tomcat/local/find.js";
 import { entriesOf, findOverrides } from "../../tomcat/local/overrides.js";
 import { currentTomcat, realOf } from "../../tomcat/local/running-tomcat.js";
 import { programOf } from "../stage.js";
 import { APACHE, connectorsOf, isActive, removeFile, ROUTE_FILE } from "./apache-route.js";
-import { connectedBases, requireUnit, sidecarReport } from "./machine-facts.js";
+import { connectedBases, requireUnit, sidecarReport, usedBases } from "./machine-facts.js";
 import { removePackage, runCommand } from "./package.js";
 import { guarded, stopApache } from "./recovery.js";
 
 export async function inspectRemoval(discardSessions: boolean): Promise<{ isConnected: boolean }> {
   const bases = connectedBases();
-  const own = findBases()
+  const own = usedBases()
     .flatMap(findOverrides)
     .find(({ kind }) => kind === "mesh-manager");
-  const known = [...findBases(), ...bases];
+  const known = usedBases();
   const reported = (await sidecarReport())?.tomcatFacts ?? [];
   const user = own?.file ?? reported.find((it) => !known.includes(realOf(it.catalinaBase)))?.name;
   if (user !== undefined) throw setupError("SM_SITE_STILL_USED", { user });
@@ -57,7 +56,7 @@ export async function disconnect({ discardSessions, port, wait }: Disconnection)
 
 /** The machine on which the command runs keeps the package, so that the command can run again. */
 export function uninstall(removesPackage: boolean): void {
-  const jars = findBases().flatMap((base) => entriesOf(`${base}/lib`));
+  const jars = usedBases().flatMap((base) => entriesOf(`${base}/lib`));
   const user = jars.find((file) => /session-mesh-tomcat\d+\.jar$/.test(file));
   if (user !== undefined) throw setupError("SM_SITE_STILL_USED", { user });
   removeFile(ROUTE_FILE);

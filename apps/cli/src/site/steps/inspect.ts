@@ -9,6 +9,8 @@ import { query } from "../../host/system.js";
 import { readMachineConfig } from "../../machine/machine.js";
 import type { Site } from "../../rollout/site-file.js";
 import { placeOf, refuseFirstInstall } from "../../tomcat/install/install.js";
+import { stopAdvice } from "../../tomcat/install/review.js";
+import { findUnit } from "../../tomcat/local/units.js";
 import { previewKeeping } from "../../tomcat/keep/keep-sessions.js";
 import { type Application, applicationsOf, isAdminPath } from "../../tomcat/local/application.js";
 import { nameInMesh, takesGlobalManager } from "../../tomcat/local/application.js";
@@ -20,7 +22,7 @@ import { checksumOf } from "../../tomcat/release/release-name.js";
 import { refuseSharedLogins } from "../../tomcat/shared-logins.js";
 import { connectorsOf } from "./apache-route.js";
 import { type Port, tryApache } from "./apache-trial.js";
-import { isConnected, ownAddresses, requireUnit } from "./machine-facts.js";
+import { isConnected, ownAddresses, requireUnit, sidecarReport } from "./machine-facts.js";
 import { installedVersion, isInstalled, requireInstallable } from "./package.js";
 
 /** What Tomcat's archive has in `webapps`, besides its two admin applications. */
@@ -60,6 +62,10 @@ export interface TomcatToConnect {
   /** The sessions that its restart must keep, and whether one of them holds anything. */
   readonly sessions: number;
   readonly hasUsers: boolean;
+  /** The applications that run in a plain Tomcat, if they were looked at. */
+  readonly running?: readonly string[];
+  /** The shared names of the applications that have failed in a connected Tomcat. */
+  readonly failed?: readonly string[];
 }
 
 export interface HostFacts {
@@ -101,6 +107,7 @@ export async function inspect(question: Question): Promise<HostFacts> {
   const warnings = [
     ...(connectors.every(({ scheme }) => scheme === "ajp") ? [NO_HTTP] : []),
     ...(ports && / cache_module /.test(query("apache2ctl", "-M") ?? "") ? [CACHE] : []),
+    ...(tomcat && !tomcat.isConnected ? stopAdvice(tomcat.base, findUnit(tomcat.base)) : []),
   ];
   return { problems, warnings, lacksPackage, isInCluster, tomcat, ports };
 }
@@ -118,7 +125,9 @@ async function inspectTomcat(
   const facts = { base, version, apps: shared.map(describeApp), sessions: 0, hasUsers: false };
   if (isConnected(base)) {
     const isChecked = tomcat.facts.some(({ uncheckedMs }) => uncheckedMs === 0);
-    return { ...facts, isConnected: true, isChecked };
+    const reported = (await sidecarReport())?.applications ?? [];
+    const failed = reported.filter(({ state }) => state === "failed").map(({ name }) => name);
+    return { ...facts, isConnected: true, isChecked, failed };
   }
   await attempt(() => requireUnit(base));
   await attempt(() => refuseSharedLogins(base));

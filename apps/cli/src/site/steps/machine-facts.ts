@@ -10,7 +10,7 @@ import { readMachineConfig } from "../../machine/machine.js";
 import { recordedBases } from "../../tomcat/install/instance-records.js";
 import { isMeshManager, managersOf } from "../../tomcat/local/context-xml.js";
 import { findBases } from "../../tomcat/local/find.js";
-import { realOf } from "../../tomcat/local/running-tomcat.js";
+import { processesOf, realOf } from "../../tomcat/local/running-tomcat.js";
 import { findUnit } from "../../tomcat/local/units.js";
 import { installedVersion } from "./package.js";
 
@@ -69,8 +69,13 @@ export function isConnected(base: string): boolean {
   return existsSync(file) && managersOf(readFileSync(file, "latin1"), file).some(isMeshManager);
 }
 
-export const connectedBases = (): string[] =>
-  [...new Set([...findBases(), ...recordedBases()].map(realOf))].filter(isConnected);
+/** Leaves out a folder that nothing runs, such as that of the Tomcat before an update. */
+export const usedBases = (): string[] =>
+  [...new Set([...findBases(), ...recordedBases()].map(realOf))].filter(
+    (base) => existsSync(base) && (findUnit(base) ?? processesOf(base)[0]),
+  );
+
+export const connectedBases = (): string[] => usedBases().filter(isConnected);
 
 export function requireUnit(base: string): string {
   const unit = findUnit(base);

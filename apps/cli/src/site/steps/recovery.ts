@@ -13,6 +13,8 @@ import { currentTomcat } from "../../tomcat/local/running-tomcat.js";
 import { programOf } from "../stage.js";
 import { endTrial } from "./apache-probe.js";
 import { APACHE, connectorsOf, isActive } from "./apache-route.js";
+import { isConnected } from "./machine-facts.js";
+import { endOverrides, keepStopped } from "./overrides.js";
 import { INSTALLED, installPackage, runCommand } from "./package.js";
 
 /** After a boot, systemd has started everything, and the note is gone. */
@@ -23,6 +25,8 @@ const POLL_MS = 250;
 /** How long Apache's running requests may take. A WebSocket never ends by itself. */
 const REQUESTS_SECONDS = 30;
 
+const SAVE_MS = 120_000;
+
 /** HAProxy holds requests for five minutes. */
 const START_MS = 240_000;
 
@@ -32,6 +36,8 @@ export interface Change {
   readonly kind: "connect" | "upgrade" | "disconnect";
   readonly tomcats: readonly { base: string; unit: string; wasRunning: boolean }[];
   readonly hasStoppedApache?: boolean;
+  /** A plain Tomcat saves its sessions, and ends by itself, while its unit is still active. */
+  readonly isSaving?: boolean;
 }
 
 const readNote = (): Change => JSON.parse(readFileSync(NOTE, "utf8")) as Change;
@@ -44,8 +50,13 @@ export async function guarded(change: Change, work: () => Promise<void>): Promis
   try {
     await work();
   } finally {
+    writeNote({ ...readNote(), isSaving: false });
     await recover();
   }
+}
+
+export function noteSaving(): void {
+  writeNote({ ...readNote(), isSaving: true });
 }
 
 /**
@@ -55,6 +66,7 @@ export async function guarded(change: Change, work: () => Promise<void>): Promis
 export async function stopApache(): Promise<void> {
   say("Stopping Apache");
   writeNote({ ...readNote(), hasStoppedApache: true });
+  keepStopped(APACHE);
   // The unit's own stop would cut those requests off.
   run("apache2ctl", "graceful-stop");
   const untilMs = performance.now() + REQUESTS_SECONDS * 1_000;
@@ -72,13 +84,17 @@ export async function recover(): Promise<void> {
     // A Tomcat that fails to start is reported by the command, which waits for it.
     for (const { unit } of started) query("systemctl", "start", "--", unit);
     if (change.hasStoppedApache) await startApache(started);
+    endOverrides();
     rmSync(NOTE);
   }
 }
 
 /** A Tomcat that has saved its sessions would lose them if it started without the Manager. */
-async function complete({ kind, tomcats }: Change): Promise<void> {
-  for (const { unit } of tomcats) {
+async function complete({ kind, tomcats, isSaving }: Change): Promise<void> {
+  const untilMs = performance.now() + SAVE_MS;
+  for (const { base, unit } of tomcats) {
+    while (isSaving && !isConnected(base) && isActive(unit) && performance.now() < untilMs)
+      await sleep(POLL_MS);
     const state = () => query("systemctl", "show", "--property=ActiveState", "--value", "--", unit);
     while (state() === "deactivating") await sleep(POLL_MS);
   }

@@ -3,7 +3,7 @@ import { createInterface } from "node:readline";
 import { say } from "../../host/changes.js";
 import { MARK, type Message } from "../stage.js";
 import { writeRoute } from "./apache-route.js";
-import { connect, startSidecar } from "./connect.js";
+import { connect, slowChecks, startSidecar } from "./connect.js";
 import { disconnect, inspectRemoval, uninstall } from "./disconnect.js";
 import { inspect } from "./inspect.js";
 import { describe } from "./machine-facts.js";
@@ -20,6 +20,7 @@ export interface Steps {
   route: typeof writeRoute;
   sidecar: typeof startSidecar;
   connect: typeof connect;
+  slowChecks(plan: null): ReturnType<typeof slowChecks>;
   inspectUpgrade(plan: null): ReturnType<typeof inspectUpgrade>;
   upgrade(plan: null): Promise<void>;
   inspectRemoval: typeof inspectRemoval;
@@ -34,6 +35,7 @@ const STEPS: Steps = {
   route: writeRoute,
   sidecar: startSidecar,
   connect,
+  slowChecks,
   inspectUpgrade,
   upgrade,
   inspectRemoval,

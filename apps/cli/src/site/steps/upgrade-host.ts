@@ -8,6 +8,7 @@ import { findVersion } from "../../tomcat/local/find.js";
 import { programOf, STAGE } from "../stage.js";
 import { isActive } from "./apache-route.js";
 import { connectedBases, requireUnit, sidecarReport } from "./machine-facts.js";
+import { allowDrain } from "./overrides.js";
 import { isInstalled, requireInstallable, runCommand } from "./package.js";
 import { guarded, runsOldProgram } from "./recovery.js";
 
@@ -46,6 +47,7 @@ export function upgrade(): Promise<void> {
     .map((each) => ({ ...each, wasRunning: isActive(each.unit) }));
   return guarded({ kind: "upgrade", tomcats }, async () => {
     say("Stopping Tomcat");
+    for (const { unit } of tomcats) allowDrain(unit);
     run("systemctl", "stop", "--", ...tomcats.map(({ unit }) => unit));
   });
 }

@@ -120,7 +120,8 @@ export function adviceFor(base: string, unit: string | undefined): string[] {
   return [...allUnread(base), ...advice, ...stopAdvice(base, unit)];
 }
 
-function stopAdvice(base: string, unit: string | undefined): string[] {
+/** A line for each way in which its stop would cut off the drain. */
+export function stopAdvice(base: string, unit: string | undefined): string[] {
   const options = optionsOf(base);
   const drainMs = Number(options?.["drainMs"] ?? DRAIN_MS);
   const noticeMs = Number(options?.["noticeMs"] ?? Math.min(NOTICE_MS, drainMs));
