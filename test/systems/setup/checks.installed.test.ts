@@ -17,7 +17,8 @@ const AJP = '<Connector protocol="AJP/1.3" address="127.0.0.1" port="8009" secre
 const PREPARE = `
   sed -i '/<Engine name="Catalina" defaultHost="localhost">/i ${AJP}' /etc/tomcat10/server.xml
   a2enmod proxy_ajp proxy_balancer lbmethod_byrequests rewrite ssl jk
-  echo worker.ajp13_worker.secret=s3cret >>/etc/libapache2-mod-jk/workers.properties
+  printf 'worker.ajp13_worker.secret=s3cret\\nworker.list=loadbalancer\\n' \
+    >>/etc/libapache2-mod-jk/workers.properties
   htpasswd -bc /etc/apache2/users ada demo`;
 const ADD_ADMIN = `
   useradd -m admin; usermod -p '*' admin; cp -r /root/.ssh /home/admin; chown -R admin: /home/admin

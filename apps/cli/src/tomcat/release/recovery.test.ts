@@ -23,6 +23,8 @@ const OBSERVATIONS = {
   "serves at /*": { ...seen("serving", 200, 200), isMapped: false },
   "serves at /* without the route": { ...seen("unknown", 404, 200), isMapped: false },
   "answers 404": { ...seen("unknown", 404, 404), isMapped: false },
+  redirects: seen("serving", 200, 302),
+  "redirects the route too": { ...seen("unknown", 302, 302), isMapped: false },
   "has ended": undefined,
 };
 type Kind = keyof typeof OBSERVATIONS;
@@ -47,6 +49,8 @@ test.each<[verb: string, before: Kind, after: Kind, lastLine: RegExp, seconds: n
   ["install", "shows nothing", "has failed", /^Cannot tell/, 30],
   ["uninstall", "serves", "serves without the route", SERVES, 30],
   ["uninstall", "serves at /*", "serves at /* without the route", /^Cannot tell/, 30],
+  ["uninstall", "redirects", "redirects the route too", /^Cannot tell/, 30],
+  ["uninstall", "serves", "redirects the route too", /TOMCAT_DOWN/, 120],
   ["uninstall", "serves at /*", "answers 404", /TOMCAT_DOWN/, 120],
   ["uninstall", "has no front page", "shows nothing", /TOMCAT_DOWN/, 120],
 ])("%s, where it %s before and %s after, says %s", async (verb, before, after, line, seconds) => {

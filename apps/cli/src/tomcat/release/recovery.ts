@@ -57,6 +57,9 @@ function outcomeOf(
   // Another program may have taken the port.
   const needsRoute = state !== "unknown" || (keepsRoute && before.appStatus.state !== "unknown");
   if (needsRoute && (state !== "serving" || status !== 200)) return late;
+  // Without our valve, a root application may answer the route itself, as with a redirect.
+  const answersAsBefore = status !== 404 && status === before.answer?.status;
+  if (!hasStarted(now) && !keepsRoute && answersAsBefore) return { kind: "unknown" };
   if (!hasStarted(now) && before.isMapped) return { kind: "late", reason: "it does not answer" };
   if (hasStarted(before) && works(before.answer)) {
     const page: Page = { path: before.path, isNamed: false, before: before.answer };
