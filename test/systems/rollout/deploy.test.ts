@@ -239,6 +239,6 @@ test.each([
   async (_, setting, command) => {
     const output = await run(`hosts=fixed b\n${setting}`, ["rollback"], false, { SERVES: "1" });
     expect(output).toMatch(/^1 fixed: 2, not changed; b: 2, not changed; /);
-    expect(output).toContain(`To go back to 1, run: ${command}`);
+    expect(output).toContain(`To go back from 2 to 1, run: ${command}`);
   },
 );

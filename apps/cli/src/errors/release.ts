@@ -153,6 +153,10 @@ export const RELEASE_ERRORS = {
     problem: "The release was not deployed, because {reason}.",
     remedy: "Follow the advice above, or add `--force`.",
   },
+  SM_RELEASE_FAILS_USERS: {
+    problem: "The new release of {app} is deployed here, but fails its users: {reason}.",
+    remedy: "Go back with `session-mesh rollback`, as `session-mesh deploy` does by itself.",
+  },
   SM_RELEASE_ROLLED_BACK: {
     problem: "The new release of {app} did not serve ({reason}), so the deploy was undone.",
     remedy:

@@ -48,6 +48,7 @@ test.each([
   ["a rollback", "1/2! 1/2!", /undone already.*older WAR\.$/],
   ["the rollback of half a deploy", "2/3! 2/1", /undone already.*b keeps 1 as \/1/],
   ["a deploy that the first host undid", "2/1! 2/1", /only names 1/],
+  ["a fix that failed where only the first host had the release", "2/1?! 1/0", /only names 1/],
   ["a deploy that the only host undid", "2/1?!", /only names 1/],
   ["different earlier releases", "3/2 3/1", /no single.*a has 3, and had 2.*b has 3, and had 1/],
   ["two ways back", "1/2 2/1", /no single/],

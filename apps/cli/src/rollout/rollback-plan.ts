@@ -23,16 +23,18 @@ export function lastDeployed(histories: readonly History[]): string | undefined 
  * rollback does not take it unasked, because a job may run one after every failure.
  */
 export function planEarlier(site: readonly HostHistory[]): RollbackPlan | undefined {
-  const { current: from, previous: to } = site[0]?.[1] ?? {};
-  if (!from || !to || !site.some(([, each]) => each?.isUndone)) return undefined;
+  const undone = site.find(([, each]) => each?.isUndone)?.[1];
+  if (!undone?.previous) return undefined;
+  const { current: from, previous: to } = undone;
+  const changed = site.filter(([, each]) => each?.current.sha256 !== to.sha256);
   // After a rollback, the previous WAR is the later release.
-  if (!site.some(([, each]) => !each?.isUndone || each.isPreviousEarlier)) return undefined;
-  const hosts = site.flatMap(([host, each]) =>
+  if (!changed.some(([, each]) => !each?.isUndone || each.isPreviousEarlier)) return undefined;
+  const hosts = changed.flatMap(([host, each]) =>
     each?.current.sha256 === from.sha256 && each.previous?.sha256 === to.sha256
       ? { host, app: each.app, file: each.previous.file }
       : [],
   );
-  return hosts.length === site.length ? { from, to, hosts } : undefined;
+  return hosts.length === changed.length ? { from, to, hosts } : undefined;
 }
 
 /**

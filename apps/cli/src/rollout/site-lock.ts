@@ -28,6 +28,9 @@ const SHELL = `echo; echo ${GREETING}; read -r script; eval "$script"`;
 const GREETING_MS = 120_000;
 const ANSWER_MS = 30_000;
 
+/** By default, the sshd of a jump host drops connections beyond ten open logins. */
+const LOGINS_AT_ONCE_MAX = 5;
+
 const TITLE = "session-mesh-lock";
 
 const IF_OFF = "Leave a machine that is off out of hosts.";
@@ -77,9 +80,12 @@ async function logIn([first, ...others]: readonly string[]): Promise<Map<string,
   // A program that ignores -N may run something on each host that it is given.
   if (logins.get(first!)!.kind === "foreign") return logins;
   // At a terminal, ssh may ask questions.
-  const started = isAtTerminal() ? [] : others.map(tryLogin);
-  for (const [at, host] of others.entries())
-    logins.set(host, await (started[at] ?? tryLogin(host)));
+  const size = isAtTerminal() ? 1 : LOGINS_AT_ONCE_MAX;
+  for (let at = 0; at < others.length; at += size) {
+    const some = others.slice(at, at + size);
+    const results = await Promise.all(some.map(tryLogin));
+    for (const [index, host] of some.entries()) logins.set(host, results[index]!);
+  }
   return logins;
 }
 

@@ -82,7 +82,6 @@ describe.skipIf(missing ?? missingProxy)("a deploy", { timeout: 2 * PATIENCE_MS 
     expect(await shop.releases()).toEqual(before);
     expect(new Set(shop.failures.map(({ status }) => status))).toEqual(new Set(["500"]));
     const failedMs = shop.failures.at(-1)!.atMs - shop.failures[0]!.atMs;
-    console.info(`Users failed for ${failedMs} ms.\n${output}`);
     expect(failedMs).toBeLessThan(60_000);
   });
 

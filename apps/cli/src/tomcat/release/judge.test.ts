@@ -26,6 +26,12 @@ interface History {
   readonly isRepeated?: boolean;
   readonly othersEndAtMs?: number;
   readonly interruptAtMs?: number;
+  /** Whether the other sidecars miss this look. The first look has the number 0. */
+  readonly isLate?: (look: number, nowMs: number) => boolean;
+  /** Without health checks, it is 0. */
+  readonly noticeMs?: number;
+  /** No user has been on this Tomcat. */
+  readonly isUnused?: boolean;
 }
 
 /** One Tomcat's answers, as the jar counts them. */
@@ -70,21 +76,28 @@ async function deploy(history: History, seed: number): Promise<{ end: string; ms
       }
     }
   };
-  const look = async () => ({
-    own: own!.answers(nowMs),
-    peers: new Map(others.slice(0, updated).map((each, at) => [`n${at}`, each.answers(nowMs)])),
-    hasOtherServer: nowMs < (history.othersEndAtMs ?? Infinity),
-  });
+  let looks = 0;
+  const look = async () => {
+    const isIncomplete = history.isLate?.(looks++, nowMs) ?? false;
+    const seen = others.slice(0, isIncomplete ? 0 : updated);
+    return {
+      own: (history.isUnused ? new Counter() : own!).answers(nowMs),
+      peers: new Map(seen.map((each, at) => [`n${at}`, each.answers(nowMs)])),
+      hasOtherServer: !isIncomplete && nowMs < (history.othersEndAtMs ?? Infinity),
+      isIncomplete,
+    };
+  };
   const watcher = { look, sleep, say: () => {}, nowMs: () => nowMs, signal: interrupt.signal };
   const judge = new Judge("/shop", watcher);
   await sleep(60_000);
   try {
-    await judge.beforeReplacement(() => NOTICE_MS);
+    await judge.beforeReplacement(() => history.noticeMs ?? NOTICE_MS);
   } catch (error) {
     return { end: /SM_RELEASE_(\w+)/.exec((error as Error).message)![1]!, ms: nowMs };
   }
   await sleep(START_MS);
-  return { end: (await judge.afterStart()) ? "late" : "passed", ms: nowMs - START_MS };
+  if (!(await judge.afterStart())) await judge.afterDeploy().catch(() => {});
+  return { end: judge.hasRejected ? "late" : "passed", ms: nowMs - START_MS };
 }
 
 async function countOf(history: History, ends: readonly string[]): Promise<number> {
@@ -106,6 +119,14 @@ test.each<[string, History]>([
   ["both releases fail a fifth of the requests", { fails: (it) => it.dice < 0.2 }],
   ["a busy site fails now and then", { fails: (it) => it.dice < 0.004, users: 200 }],
   ["it repairs a part of a broken release", { fails: (it) => it.dice < (it.isNew ? 0.3 : 0.9) }],
+  [
+    "a sidecar is late for five seconds",
+    { fails: () => false, isLate: (_, ms) => ms < 6_000 && ms > 0 },
+  ],
+  [
+    "this Tomcat has had no user, and 3% always fail",
+    { fails: (it) => it.dice < 0.03, users: 100, isUnused: true },
+  ],
   ["nobody clicks", { fails: broken, users: 0 }],
 ])("a release always passes if %s, also on three hosts", async (_, history) => {
   for (const hosts of THREE_HOSTS)
@@ -116,6 +137,8 @@ test.each<[string, History]>([
   ["every click fails", { fails: broken }],
   ["a third of the clicks fail", { fails: (it) => it.isNew && it.dice < 0.33, users: 30 }],
   ["80% fail, and 1% did before", { fails: (it) => it.dice < (it.isNew ? 0.8 : 0.01) }],
+  ["every other look is late", { fails: broken, isLate: (look) => look % 2 === 0 }],
+  ["this Tomcat has had no user", { fails: broken, isUnused: true }],
   ["the stopped job runs again", { fails: broken, isRepeated: true }],
   ["the database is away for a minute", { fails: between(2_000, 62_000) }],
 ])("a release is always stopped before the WAR is replaced if %s", async (_, history) => {
@@ -125,6 +148,11 @@ test.each<[string, History]>([
 
 test("a release that fails only after the first look is stopped after the start", async () => {
   expect(await countOf({ fails: (it) => it.isNew && it.atMs > 8_000 }, ["late"])).toBe(RUNS);
+});
+
+test("without health checks, a broken release is found when users have moved in the restart", async () => {
+  expect(await countOf({ fails: broken, noticeMs: 0 }, ["late"])).toBe(RUNS);
+  expect(await countOf({ fails: () => false, noticeMs: 0 }, ["passed"])).toBe(RUNS);
 });
 
 test("a broken release is mostly stopped on a site with two clicks a second", async () => {

@@ -27,8 +27,13 @@ const SETTLE_MS = 10_000;
 const COUNT_MS = 10_000;
 const POLL_MS = 500;
 
-/** One answer of a sidecar can be late. */
+/** The limit if the old release has had no user here, so that its usual share is unknown. */
+const BLIND_LIMIT = 0.2;
+
+/** How long this Tomcat stays out while no other one serves, or a busy one's sidecar is late. */
 const ABSENCE_MS = 3_000;
+const SILENCE_MS = 10_000;
+const LOOKS_MAX = 3;
 
 /** The application's Tomcats, at one moment. */
 export interface Sighting {
@@ -37,6 +42,8 @@ export interface Sighting {
   /** The other Tomcats that run the new WAR, by name. */
   readonly peers: ReadonlyMap<string, Answers>;
   readonly hasOtherServer: boolean;
+  /** Whether a machine has not answered in time, or is off. */
+  readonly isIncomplete: boolean;
 }
 
 /** `checksum` is that of the new WAR. */
@@ -53,6 +60,7 @@ export function sightingOf(state: ClusterState, place: Place, checksum: string):
     own: own?.checksum === checksum ? undefined : own?.answers,
     peers: new Map(peers),
     hasOtherServer: others.some(({ node }) => !state.unready.includes(node)),
+    isIncomplete: state.rows.some(({ node }) => !state.answering.includes(node)),
   };
 }
 
@@ -87,7 +95,7 @@ export class Judge {
    * the time in which its users move, or 0 if they stay.
    */
   async beforeReplacement(takeOut: () => number): Promise<void> {
-    const first = await this.#watcher.look();
+    const first = await this.#lookForPeers();
     if (!first?.own || first.peers.size === 0) return;
     this.#baseline = first.own.recent;
     const names = [...first.peers.keys()].join(", ");
@@ -111,13 +119,33 @@ export class Judge {
    */
   async afterStart(): Promise<string | undefined> {
     this.#hasReplaced = true;
-    return this.#isOut ? this.#judge(await this.#watcher.look()) : undefined;
+    return this.#isOut ? this.#judge(await this.#lookForPeers()) : undefined;
+  }
+
+  /**
+   * Throws if the release fails its users. Without health checks, they move only while this Tomcat
+   * restarts. They are back here by now, so the way back needs the checks of a rollback.
+   */
+  async afterDeploy(): Promise<void> {
+    if (this.#isOut || !this.#baseline) return;
+    const reason = await this.#judge(await this.#lookForPeers());
+    if (reason) throw setupError("SM_RELEASE_FAILS_USERS", { app: this.#app, reason });
+  }
+
+  /** A cold Tomcat with all the users can keep its sidecar from answering in time. */
+  async #lookForPeers(): Promise<Sighting | undefined> {
+    for (let count = 1; ; count++) {
+      const sighting = await this.#watcher.look();
+      const mayHaveMissed = sighting?.isIncomplete && sighting.peers.size === 0;
+      if (!mayHaveMissed || count === LOOKS_MAX) return sighting;
+    }
   }
 
   async #judge(sighting: Sighting | undefined): Promise<string | undefined> {
     const { say, nowMs } = this.#watcher;
     const baseline = this.#baseline!;
-    const limit = Math.max(FACTOR * shareOf(baseline), TOLERATED_SHARE);
+    const limit =
+      baseline.count === 0 ? BLIND_LIMIT : Math.max(FACTOR * shareOf(baseline), TOLERATED_SHARE);
     const suspect = this.#takeNew(sighting);
     if (shareOf(suspect) <= limit) return undefined;
     say(`There, ${textOf(suspect)}. Watching for ${(SETTLE_MS + COUNT_MS) / 1_000} s.`);
@@ -145,7 +173,7 @@ export class Judge {
     return tally;
   }
 
-  /** Returns the last sighting. It ends early if users need this Tomcat back. */
+  /** Returns the last sighting of the release. It ends early if users need this Tomcat back. */
   async #watch(ms: number): Promise<Sighting | undefined> {
     const { look, nowMs, sleep, signal } = this.#watcher;
     const untilMs = nowMs() + ms;
@@ -154,9 +182,10 @@ export class Judge {
     while (servedAtMs < untilMs) {
       await sleep(POLL_MS);
       if (signal.aborted && !this.#hasReplaced) throw setupError("SM_RELEASE_INTERRUPTED", {});
-      sighting = await look();
-      if (!this.#isOut || sighting?.hasOtherServer !== false) servedAtMs = nowMs();
-      if (nowMs() - servedAtMs < ABSENCE_MS) continue;
+      const now = await look();
+      if (now?.peers.size) sighting = now;
+      if (!this.#isOut || now?.hasOtherServer !== false) servedAtMs = nowMs();
+      if (nowMs() - servedAtMs < (now?.isIncomplete ? SILENCE_MS : ABSENCE_MS)) continue;
       if (this.#hasReplaced) return undefined;
       throw setupError("SM_RELEASE_LAST_MACHINE", { app: this.#app });
     }

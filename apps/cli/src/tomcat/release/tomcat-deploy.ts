@@ -68,6 +68,7 @@ async function deployAndRecord(file: string, flags: DeployFlags, outcome: Outcom
   // The `deploy` of 0.20 reads this line.
   say(`SHA-256 of the WAR: ${outcome.sha256}`);
   sayRollbackCommand(app, keepPrevious(app, layout.war), flags);
+  await judge?.afterDeploy().finally(() => (outcome.failsUsers = judge.hasRejected));
   const cluster = await askClusterState(app).catch(() => undefined);
   if (!cluster) return;
   const { state, place } = cluster;
