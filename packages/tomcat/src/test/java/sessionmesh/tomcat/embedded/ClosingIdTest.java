@@ -6,7 +6,9 @@ import static sessionmesh.kit.Patience.until;
 import static sessionmesh.kit.Patience.untilEquals;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import javax.servlet.AsyncContext;
 import javax.servlet.ServletException;
 import javax.servlet.http.HttpServletRequest;
 import javax.servlet.http.HttpSession;
@@ -75,6 +77,9 @@ class ClosingIdTest {
         case "add" -> Carts.cartOf(request).add("bob");
         case "set" -> request.getSession().setAttribute("user", "bob");
         case "remove" -> request.getSession().removeAttribute("due");
+        case "renew" -> request.getSession().setAttribute("due", "again");
+        case "restore" -> request.getSession().setAttribute("due", "yes");
+        case "login" -> request.login("ada", Server.PASSWORD);
         case "rotate" -> request.changeSessionId();
         case "keepId" -> one.manager().sessionOfRequest().setId(old.id());
         case "invalidate" -> request.getSession(false).invalidate();
@@ -94,6 +99,15 @@ class ClosingIdTest {
     };
   }
 
+  private String serve(Server server, Browser browser, String steps) throws Exception {
+    Server.Code code =
+        (request, response) -> {
+          run(steps, request);
+          return "ok";
+        };
+    return server.serve(browser, code).toString();
+  }
+
   /** Returns while the page waits for the click, which has looked and then adds an item. */
   private void overlap(String beforeClick, String afterClick) throws Exception {
     Gate gate = new Gate();
@@ -102,7 +116,8 @@ class ClosingIdTest {
         (request, response) -> {
           Object seen = LOOK.serve(request, response);
           clickGate.pass();
-          Carts.cartOf(request).add("click");
+          // After a logout, the request has a new session.
+          if (Carts.cartOf(request) != null) Carts.cartOf(request).add("click");
           return seen;
         };
     click = Carts.waitingClick(two, old, looking);
@@ -168,11 +183,11 @@ class ClosingIdTest {
   @CsvSource({"invalidate, true", "invalidate, false", "removeUser, true", "logout, false"})
   void logoutUnderTheClosedIdEndsTheSession(String logout, boolean isHere) throws Exception {
     start(manager -> manager.setUserAttribute("user"));
+    serve(one, user, "login");
+    old = user.copy();
     String id = old.id();
     overlap("read", "set rotate");
-    Gate open = new Gate();
-    open.open();
-    assertEquals("ok", (isHere ? one : two).serve(old, running("read", open, logout)).toString());
+    assertEquals("ok", serve(isHere ? one : two, old, logout));
     untilEquals("no session", () -> strangerSees(one));
     clickGate.open();
     page.result();
@@ -195,6 +210,57 @@ class ClosingIdTest {
   }
 
   @Test
+  void logoutOfAGuestUnderTheClosedIdEndsNothing() throws Exception {
+    start(manager -> manager.setUserAttribute("user"));
+    serve(one, user, "removeUser");
+    overlap("read", "add rotate");
+    assertEquals("ok", serve(one, old, "logout removeUser"));
+    finish();
+    assertEquals("yes", two.get(user, "due"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"renew, again", "restore, yes"})
+  void valueThatAnotherRequestSetsAfterItsRemovalReachesTheNewId(String step, String expected)
+      throws Exception {
+    start(manager -> {});
+    Gate gate = new Gate();
+    Task<Browser.Page> other = one.begin(user, "/", gate, running("remove", gate, step));
+    Gate login = new Gate();
+    page = one.begin(user, "/", login, running("read", login, "rotate"));
+    click = Carts.waitingClick(two, old, LOOK);
+    login.open();
+    untilEquals(EMPTY, () -> strangerSees(two));
+    gate.open();
+    other.result();
+    assertEquals("[] ann " + ("renew".equals(step) ? expected : null), finish());
+    assertEquals(expected, two.get(user, "due"));
+  }
+
+  @Test
+  void idleStreamThatHasReadASavedChangeClosesNoId() throws Exception {
+    start(manager -> {});
+    AtomicReference<AsyncContext> stream = new AtomicReference<>();
+    Server.Code streaming =
+        (request, response) -> {
+          LOOK.serve(request, response);
+          AsyncContext async = request.startAsync();
+          async.setTimeout(0);
+          response.flushBuffer();
+          stream.set(async);
+          return null;
+        };
+    Task<Browser.Page> open = Task.call(() -> one.serve(old.copy(), streaming));
+    until("it is idle", () -> stream.get() != null && !Server.isAnotherThreadServing());
+    serve(one, user, "add remove");
+    overlap("read", "rotate");
+    assertEquals("[bob] ann null", strangerSees(one));
+    finish();
+    stream.get().complete();
+    open.result();
+  }
+
+  @Test
   void standInIsSetUpByTheListenersAndLeavesNoTrace() throws Exception {
     start(manager -> manager.setUserAttribute("user"));
     one.context("")
@@ -211,9 +277,9 @@ class ClosingIdTest {
         (request, response) -> {
           request.getSession().setAttribute("due", "planted");
           request.getSession().removeAttribute("cart");
-          return LOOK.serve(request, response);
+          return LOOK.serve(request, response) + " " + request.getSession().isNew();
         };
-    assertEquals("null guest planted", one.serve(old, planting).toString());
+    assertEquals("null guest planted true", one.serve(old, planting).toString());
     assertEquals(id, old.id());
     untilEquals(List.of(id), () -> one.live);
     finish();
@@ -225,9 +291,7 @@ class ClosingIdTest {
     start(manager -> {});
     overlap("read", "set rotate");
     Browser second = old.copy();
-    Gate open = new Gate();
-    open.open();
-    one.serve(second, running("set", open, "rotate"));
+    serve(one, second, "set rotate");
     finish();
     assertEquals("null bob null", two.serve(second, LOOK).toString());
     assertEquals("[click] bob yes", two.serve(user, LOOK).toString());
@@ -249,25 +313,27 @@ class ClosingIdTest {
     assertEquals("[click] ann null", strangerSees(two));
   }
 
-  @Test
-  void removalIsUndoneIfThePagesTomcatFailsDuringTheWait() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"rotate, [click] ann yes", "invalidate, no session"})
+  void loginIsUndoneAndLogoutHoldsIfItsTomcatFailsDuringTheWait(String end, String expected)
+      throws Exception {
     Link link = Link.to(Sidecar.shared(0).port);
     start(Site.behind(link, "fail").andThen(manager -> manager.setHandOverMs(200)), manager -> {});
     link.beforeChunk(
         chunk -> {
           if (chunk.contains("MESH.ASK")) link.cut();
         });
-    overlap("remove", "rotate");
+    overlap("remove", end);
     clickGate.open();
     assertEquals(503, page.result().status());
     until("the id opens", () -> !EMPTY.equals(strangerSees(two)));
-    assertEquals("[click] ann yes", strangerSees(two));
+    assertEquals(expected, strangerSees(two));
   }
 
   @Test
   void markThatAnOlderTomcatHasCopiedToANewIdMeansNothing() throws Exception {
     start(manager -> {});
-    String mark = String.join("\0", "hash of the old id", "99999999999999", "a:due");
+    String mark = String.join("\0", "hash of the old id", "99999999999999", "false");
     one.sidecar.ask("HSET", site.keyOf(user), "mesh:closing", mark);
     assertEquals(BEFORE, strangerSees(two));
   }

@@ -19,7 +19,7 @@ public interface SessionCopy {
    * Keeps the running requests' changes from the session's id, which this request is about to end.
    * Returns whether the waiters would miss no change.
    */
-  boolean closeIfChanged(SessionAccess access, long askedAtNanos, long forMs);
+  boolean closeIfChanged(SessionAccess access, boolean isLogout, long askedAtNanos, long forMs);
 
   /** Whether a Tomcat of 0.19, which takes no turns, has marked the session as held. */
   boolean hasMark();

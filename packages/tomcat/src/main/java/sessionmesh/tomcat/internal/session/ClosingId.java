@@ -1,7 +1,10 @@
 package sessionmesh.tomcat.internal.session;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import sessionmesh.tomcat.AttributeException;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.attribute.SessionAccess;
@@ -17,8 +20,8 @@ import sessionmesh.tomcat.internal.sidecar.MeshClient;
  * <ul>
  *   <li>A new request, on any Tomcat, gets an empty <em>stand-in</em> for the session. Its writes
  *       are dropped, but its logout ends the session.
- *   <li>A waiter sees no change, except the removals that were made before it asked for its turn.
- *       One Tomcat would have shown it those too, and they keep it from reusing a token.
+ *   <li>A waiter sees no unsaved change, except the removals that were made before it asked for its
+ *       turn. One Tomcat would have shown it those too, and they keep it from reusing a token.
  * </ul>
  */
 final class ClosingId {
@@ -26,6 +29,9 @@ final class ClosingId {
 
   /** The id that each request on this Tomcat has closed, and has yet to end. */
   private final Map<SessionAccess, String> closers = new ConcurrentHashMap<>(2);
+
+  /** The fields that this Tomcat has listed as removed. Its requests have yet to save that. */
+  private final Set<String> listedHere = new CopyOnWriteArraySet<>();
 
   ClosingId(MeshSession session) {
     this.session = session;
@@ -38,12 +44,13 @@ final class ClosingId {
    * @param forMs how long the id stays closed on other Tomcats if this one fails
    * @return whether the waiters would miss no change
    */
-  boolean closeIfChanged(SessionAccess access, long askedAtNanos, long forMs) {
+  boolean closeIfChanged(SessionAccess access, boolean isLogout, long askedAtNanos, long forMs) {
     boolean hasChanges = session.serializer.hasChanges();
     if (!hasChanges && !session.content.hasRemovals()) return true;
     closers.put(access, session.getIdInternal());
-    byte[] mark =
-        ClosingMark.format(session, forMs, session.content.fieldsRemovedBefore(askedAtNanos));
+    List<String> removed = session.content.fieldsRemovedBefore(askedAtNanos);
+    listedHere.addAll(removed);
+    byte[] mark = ClosingMark.format(session, forMs, isLogout, removed);
     return store(mark, session.services.sidecar.client)
         && !hasChanges
         && !session.content.hasRemovalsSince(askedAtNanos);
@@ -57,6 +64,13 @@ final class ClosingId {
         id.equals(session.getIdInternal()) && session.isLive() && !session.isSuperseded();
     if (hasKeptId && closers.size() == 1) store(null, session.services.sidecar.failFastClient);
     closers.remove(access);
+    if (!hasKeptId && closers.isEmpty()) listedHere.clear();
+  }
+
+  /** Takes the values that a closer on another Tomcat has removed out of the loaded fields. */
+  void hideRemoved(Map<String, byte[]> fields) {
+    ClosingMark mark = ClosingMark.parse(fields.get(ClosingMark.FIELD), session.getIdInternal());
+    if (mark != null) mark.hideRemoved(fields, listedHere);
   }
 
   /**
@@ -66,12 +80,16 @@ final class ClosingId {
     return !closers.isEmpty() && closers.containsValue(id);
   }
 
-  /** Whether the last load has found the id closed. Opens an id whose closer has failed. */
+  /**
+   * Whether the last load has found the id closed. If the closer has failed, this completes its
+   * logout, or else opens the id again.
+   */
   boolean isClosedInMesh() {
     MeshClient client = session.services.sidecar.client;
     ClosingMark mark = ClosingMark.of(session);
     if (mark == null || !mark.hasLapsed(client)) return mark != null;
-    if (store(null, client)) session.refresh(null, client);
+    if (mark.isLogout) session.logOut(true);
+    else if (store(null, client)) session.refresh(null, client);
     return ClosingMark.of(session) != null;
   }
 

@@ -1,14 +1,10 @@
 package sessionmesh.tomcat.internal.session;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
 import sessionmesh.tomcat.internal.value.Digest;
 import sessionmesh.tomcat.internal.value.Sealer;
@@ -18,41 +14,55 @@ import sessionmesh.tomcat.internal.value.Sealer;
  * (see {@link ClosingId}). Its parts are separated by NUL:
  *
  * <pre>
- *   hash of the id | the cluster's time at which the mark lapses | removed field | ...
+ *   hash of the id | cluster time at which it lapses | isLogout | removed field | its hash | ...
  * </pre>
  *
- * <p>Every load hides the removed fields, but the mesh keeps them. A removal can be a login, so it
- * must not stay under the old id if the request's Tomcat crashes.
+ * <p>Loads on other Tomcats hide the removed values, but the mesh keeps them. A removal can be a
+ * login, so it must not stay under the old id if the request's Tomcat crashes.
  */
 final class ClosingMark {
   static final String FIELD = "mesh:closing";
   private static final String SEPARATOR = "\0";
+  private static final int FIXED_PARTS = 3;
 
+  final boolean isLogout;
   private final long lapsesAtMs;
-  private final List<String> removedFields;
 
-  private ClosingMark(long lapsesAtMs, List<String> removedFields) {
-    this.lapsesAtMs = lapsesAtMs;
-    this.removedFields = removedFields;
+  /** The hash of each removed value, by its field. A value that is saved later is not hidden. */
+  private final Map<String, String> removed = new LinkedHashMap<>();
+
+  private ClosingMark(String[] parts) {
+    lapsesAtMs = Long.parseLong(parts[1]);
+    isLogout = Boolean.parseBoolean(parts[2]);
+    for (int at = FIXED_PARTS; at + 1 < parts.length; at += 2)
+      removed.put(parts[at], parts[at + 1]);
   }
 
   /** Returns null if there is no mark, or if a Tomcat of 0.20 has copied it from another id. */
-  private static ClosingMark parse(byte[] field, String id) {
+  static ClosingMark parse(byte[] field, String id) {
     String text = Sealer.textOf(field);
     if (text == null) return null;
-    List<String> parts = Arrays.asList(text.split(SEPARATOR));
-    if (parts.size() < 2 || !parts.get(0).equals(hashOf(id))) return null;
-    return new ClosingMark(Long.parseLong(parts.get(1)), parts.subList(2, parts.size()));
+    String[] parts = text.split(SEPARATOR);
+    return parts.length >= FIXED_PARTS && parts[0].equals(hashOf(id))
+        ? new ClosingMark(parts)
+        : null;
   }
 
   /** Returns the field for a mark that lapses after {@code forMs}, and extends the stored one. */
-  static byte[] format(MeshSession session, long forMs, Collection<String> removedFields) {
+  static byte[] format(
+      MeshSession session, long forMs, boolean isLogout, Collection<String> removedFields) {
     ClosingMark stored = of(session);
-    Set<String> all = new LinkedHashSet<>(removedFields);
-    all.addAll(stored == null ? Collections.emptyList() : stored.removedFields);
+    Map<String, String> removed = new LinkedHashMap<>();
+    if (stored != null) removed.putAll(stored.removed);
+    for (String field : removedFields) {
+      byte[] value = session.content.field(field);
+      if (value != null) removed.put(field, hashOf(value));
+    }
     StringBuilder text = new StringBuilder(hashOf(session.getIdInternal()));
     text.append(SEPARATOR).append(nowMs(session.services.sidecar.client) + forMs);
-    for (String each : all) text.append(SEPARATOR).append(each);
+    text.append(SEPARATOR).append(isLogout || (stored != null && stored.isLogout));
+    removed.forEach(
+        (field, hash) -> text.append(SEPARATOR).append(field).append(SEPARATOR).append(hash));
     return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 
@@ -61,17 +71,13 @@ final class ClosingMark {
     return parse(session.content.field(FIELD), session.getIdInternal());
   }
 
-  /**
-   * Takes the fields that a mark among them lists out of a session's loaded fields. Those that were
-   * removed on this Tomcat stay, or their request would find nothing to save.
-   */
-  static void hideRemoved(Map<String, byte[]> fields, LocalSession session) {
-    ClosingMark mark = parse(fields.get(FIELD), session.getIdInternal());
-    if (mark == null) return;
-    List<String> removedHere = session.content.fieldsRemovedBefore(System.nanoTime());
-    for (String each : mark.removedFields) {
-      if (!removedHere.contains(each)) fields.remove(each);
-    }
+  /** Takes the removed values out of a session's loaded fields, except the spared fields. */
+  void hideRemoved(Map<String, byte[]> fields, Collection<String> spared) {
+    removed.forEach(
+        (field, hash) -> {
+          byte[] value = spared.contains(field) ? null : fields.get(field);
+          if (value != null && hash.equals(hashOf(value))) fields.remove(field);
+        });
   }
 
   boolean hasLapsed(MeshClient client) {
@@ -83,6 +89,10 @@ final class ClosingMark {
   }
 
   private static String hashOf(String id) {
-    return Base64.getEncoder().encodeToString(Digest.sha256(id.getBytes(StandardCharsets.UTF_8)));
+    return hashOf(id.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String hashOf(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(Digest.sha256(bytes));
   }
 }
