@@ -5,8 +5,11 @@ import { lifetimeAt, type Lifetimes } from "../session/life/expiry.js";
 import { isUnused, mayBeUnused, RETURN_MS_MIN } from "../session/life/unused.js";
 import type { SessionTable } from "../session/table/table.js";
 
-/** One search reads the lifetimes of about this many sessions, in a few milliseconds (bench: full). */
-const CHECKS_PER_SEARCH = 20_000;
+/**
+ * One search reads the lifetimes of about this many sessions, or of one partition. Each read misses
+ * the processor's cache, and the first searches run before they are compiled (bench: full).
+ */
+const CHECKS_PER_SEARCH = 3_000;
 /** Decoding a session's metadata costs as much as this many checks. */
 const CHECKS_PER_DECODING = 10;
 /** After a search in vain, the next waits so long that they take about 5 % of the node's time. */

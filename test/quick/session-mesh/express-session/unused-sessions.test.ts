@@ -115,6 +115,22 @@ describe.each(Object.entries(INTEGRATIONS))("%s", (_, integration) => {
   });
 });
 
+test("a lone node refuses nobody after a login that is larger than one batch of unused sessions", async () => {
+  const limits = { sessionsBytesMax: 1_000_000 };
+  const { nodes, clock } = await startCluster({ nodes: 1, mesh: { limits } });
+  const { sessions } = nodes[0];
+  const visit = (value: object): string => {
+    const birth = { isNew: true, isFirstVisit: true, idleMs: YEAR_MS };
+    const handle = sessions.createUnder(sessions.createId(), birth);
+    Object.assign(handle.value, value);
+    return handle.write({ acks: 0 }).status;
+  };
+  while (visit({ flash: {} }) === "committed");
+  await clock.advance(2 * DAY_MS);
+  const statuses = [{ token: "x".repeat(45_000) }, { user: "ada" }].map(visit);
+  expect(statuses).toEqual(["committed", "committed"]);
+});
+
 test("a full node ends an unused session of @fastify/session, and no used one", async () => {
   const { nodes, clock } = await startCluster({ mesh: { limits: { sessionsMax: 2 } } });
   const app = fastify();
