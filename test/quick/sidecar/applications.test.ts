@@ -436,6 +436,7 @@ test("status names overlaps for an hour, also after a restart, and keeps its exi
     /^0 \/shop may have lost changes\.[^]*on b changed .*: "x\\u000a" \(10 min ago\), "my cart" \(50 min ago\)\./;
   expect(await a.status("shop")).toMatch(hint);
   expect(await a.status()).toMatch(/a failover or a pause of a Tomcat.* If they are not sticky/);
+  expect(await a.status()).toContain("MeshCollections");
   expect((await samples(b.origin)).get('application_overlaps{application="/shop"}')).toBe(7);
   await b.report("/shop", "gone");
   await b.report("/shop##1.0", "serving");
