@@ -39,7 +39,8 @@ async function startPlainTomcat(jar: string): Promise<{ base: string; url: strin
   execFileSync("jar", ["xf", jar, "BOOT-INF"], { cwd: app });
   renameSync(join(app, "BOOT-INF"), join(app, "WEB-INF"));
   for (const name of readdirSync(join(app, "WEB-INF/lib"))) {
-    if (/^(session-mesh|tomcat-embed)/.test(name)) rmSync(join(app, "WEB-INF/lib", name));
+    if (/^(session-mesh-(?!collections)|tomcat-embed)/.test(name))
+      rmSync(join(app, "WEB-INF/lib", name));
   }
   mkdirSync(join(base, "lib"));
   execFileSync("cp", [...jarsOf("10"), join(base, "lib")]);

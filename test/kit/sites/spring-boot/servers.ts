@@ -14,8 +14,9 @@ export const PROPERTIES = {
   "session-mesh.drain-ms": 0,
 };
 
+/** The example's cart still needs the collections, which run on any Manager. */
 export const withoutStarter = (pom: string): string =>
-  pom.replace(/<dependency>\s*<groupId>example\.sessionmesh[^]*?<\/dependency>/, "");
+  pom.replace("session-mesh-spring-boot-starter", "session-mesh-collections");
 
 export async function startServers(builder: Builder, site: Site, boot: string): Promise<Servers> {
   const plainJar = await builder.build(boot, { sources: ["histories"], editPom: withoutStarter });

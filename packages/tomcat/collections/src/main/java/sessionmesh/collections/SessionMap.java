@@ -59,6 +59,9 @@ final class SessionMap<K, V> extends AbstractMap<K, V> implements Serializable {
         () -> {
           List<Element> found = elementsOf(key);
           V before = valueOf(found);
+          // A merge may have removed a listed element, and a value in it would be lost.
+          while (!found.isEmpty() && elements.valueOf(found.get(0)) == null)
+            elements.remove(found.remove(0));
           if (found.isEmpty()) elements.add(key, value);
           else elements.setValue(found.remove(0), value);
           found.forEach(elements::remove);
@@ -124,56 +127,17 @@ final class SessionMap<K, V> extends AbstractMap<K, V> implements Serializable {
 
   @Override
   public Set<Entry<K, V>> entrySet() {
-    return new Parts<Entry<K, V>>(entry -> entry) {
-      @Override
-      public boolean contains(Object other) {
-        if (!(other instanceof Entry)) return false;
-        V value = get(((Entry<?, ?>) other).getKey());
-        return value != null && value.equals(((Entry<?, ?>) other).getValue());
-      }
-
-      @Override
-      public boolean remove(Object other) {
-        return other instanceof Entry
-            && SessionMap.this.remove(
-                ((Entry<?, ?>) other).getKey(), ((Entry<?, ?>) other).getValue());
-      }
-    };
+    return new Entries();
   }
 
   @Override
   public Set<K> keySet() {
-    return new Parts<K>(Entry::getKey) {
-      @Override
-      public boolean contains(Object key) {
-        return containsKey(key);
-      }
-
-      @Override
-      public boolean remove(Object key) {
-        return SessionMap.this.remove(key) != null;
-      }
-    };
+    return new Keys();
   }
 
   @Override
   public Collection<V> values() {
-    return new AbstractCollection<V>() {
-      @Override
-      public Iterator<V> iterator() {
-        return new Cursor<>(Entry::getValue);
-      }
-
-      @Override
-      public Spliterator<V> spliterator() {
-        return Spliterators.spliteratorUnknownSize(iterator(), Spliterator.ORDERED);
-      }
-
-      @Override
-      public int size() {
-        return SessionMap.this.size();
-      }
-    };
+    return new Values();
   }
 
   private Map<Object, List<Element>> byKey() {
@@ -216,6 +180,60 @@ final class SessionMap<K, V> extends AbstractMap<K, V> implements Serializable {
     public Spliterator<T> spliterator() {
       return Spliterators.spliteratorUnknownSize(
           iterator(), Spliterator.ORDERED | Spliterator.DISTINCT);
+    }
+  }
+
+  private final class Entries extends Parts<Entry<K, V>> {
+    Entries() {
+      super(entry -> entry);
+    }
+
+    @Override
+    public boolean contains(Object other) {
+      if (!(other instanceof Entry)) return false;
+      V value = get(((Entry<?, ?>) other).getKey());
+      return value != null && value.equals(((Entry<?, ?>) other).getValue());
+    }
+
+    @Override
+    public boolean remove(Object other) {
+      return other instanceof Entry
+          && SessionMap.this.remove(
+              ((Entry<?, ?>) other).getKey(), ((Entry<?, ?>) other).getValue());
+    }
+  }
+
+  private final class Keys extends Parts<K> {
+    Keys() {
+      super(Entry::getKey);
+    }
+
+    @Override
+    public boolean contains(Object key) {
+      return containsKey(key);
+    }
+
+    @Override
+    public boolean remove(Object key) {
+      return SessionMap.this.remove(key) != null;
+    }
+  }
+
+  /** Like the keys and the entries, it needs a name: Gson writes an anonymous class as null. */
+  private final class Values extends AbstractCollection<V> {
+    @Override
+    public Iterator<V> iterator() {
+      return new Cursor<>(Entry::getValue);
+    }
+
+    @Override
+    public Spliterator<V> spliterator() {
+      return Spliterators.spliteratorUnknownSize(iterator(), Spliterator.ORDERED);
+    }
+
+    @Override
+    public int size() {
+      return SessionMap.this.size();
     }
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
@@ -108,6 +109,17 @@ class ListingTest {
     session.setAttribute("list#1000000000000-1#value", 1);
     session.accessedAt++;
     assertEquals(List.of(1, 2), list());
+  }
+
+  @Test
+  void putAddsAKeyThatAMergeHasRemovedDuringTheRequest() {
+    map().put(1, 5);
+    for (String name : Collections.list(session.getAttributeNames())) {
+      if (!name.endsWith("stamp")) session.removeAttribute(name);
+    }
+    assertEquals(1, map().merge(1, 1, Integer::sum));
+    session.accessedAt++;
+    assertEquals(Map.of(1, 1), map());
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.Gson;
 import java.io.NotSerializableException;
 import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
@@ -153,6 +154,15 @@ class MeshCollectionsTest {
     written.clear();
     lines.set(0, lines.get(0).append("pot"));
     assertEquals(List.of("teapot"), written);
+  }
+
+  @Test
+  void gsonWritesTheViewsAndThePartsOfAMap() {
+    cart.add("jam");
+    amounts.put("tea", 1);
+    assertEquals(
+        "[['jam'],{'tea':1},['tea'],[1]]".replace('\'', '"'),
+        new Gson().toJson(List.of(cart, amounts, amounts.keySet(), amounts.values())));
   }
 
   @Test
