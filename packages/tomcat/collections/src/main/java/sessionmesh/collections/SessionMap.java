@@ -219,7 +219,7 @@ final class SessionMap<K, V> extends AbstractMap<K, V> implements Serializable {
     }
   }
 
-  /** Like the keys and the entries, it needs a name: Gson writes an anonymous class as null. */
+  /** These classes need names, because Gson before 2.11 writes an anonymous one as null. */
   private final class Values extends AbstractCollection<V> {
     @Override
     public Iterator<V> iterator() {
