@@ -16,14 +16,12 @@ import { ProcessMonitor } from "./process-monitor.js";
 import { type Absence, absenceOf, Machines, retiredAddresses } from "./machines.js";
 import type { NodeState } from "./node-state.js";
 import { comparedLimits, PeerConditions } from "./peer-conditions.js";
-import { awayNodes, missingNodes, unknownSeeds } from "./peer-problems.js";
+import { awayNodes, missingNodes } from "./peer-problems.js";
 import { findProblems, slownessOf } from "./problems.js";
 import { Symptoms } from "./symptoms.js";
+import { type SeedNames, vacantSeeds } from "./vacant-seeds.js";
 
 const REVIEW_MS: Millis = 1_000;
-
-/** Keeps a report within the length of a signal. */
-const VACANT_SEEDS_MAX = 5;
 
 /** While one of these problems lasts, stale reads and degraded writes are expected. */
 const CAUSES: readonly ProblemId[] = [
@@ -42,6 +40,7 @@ export interface WatchedNode {
   readonly isSampled: boolean;
   readonly membersMax: number;
   readonly joinGraceMs: Millis;
+  readonly seedNames: SeedNames;
   health(): ReplicaHealth;
   state(): Pick<
     NodeState,
@@ -146,17 +145,12 @@ export class ProblemWatch {
     return awayNodes({ health, machines: machines.all, remembered }).map(absenceOf);
   }
 
-  /**
-   * @internal The configured seeds at which no node answers. After all nodes have restarted, they
-   * are the only trace of a member that has not. A machine has its stored list instead.
-   */
+  /** @internal The seeds at which a machine may be missing. A machine has its stored list instead. */
   vacantSeeds(): string[] {
-    if (this.machines.isKept) return [];
-    const state = { health: this.#node.health(), machines: this.machines.all };
-    return unknownSeeds({ ...state, unreached: this.#unreached })
-      .map(({ address }) => address)
-      .filter((address) => !this.remembered.includes(address))
-      .slice(0, VACANT_SEEDS_MAX);
+    const { machines, remembered } = this;
+    if (machines.isKept) return [];
+    const state = { health: this.#node.health(), machines: machines.all, remembered };
+    return vacantSeeds({ ...state, unreached: this.#unreached }, this.#node.seedNames);
   }
 
   /** @internal The nodes and seeds that `status` reports as out of reach, for however long. */

@@ -6,6 +6,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import type { Mesh, MeshOptions } from "session-mesh";
 import { beforeEach, describe, expect, test, vi } from "vitest";
+import { verdictOf } from "../../../../packages/session-mesh/src/health/verdict.js";
 import { Discovery } from "../../../../packages/session-mesh/src/transports/discovery.js";
 import { createNameLookup } from "../../../../packages/session-mesh/src/transports/discovery-lookup.js";
 import { checkOptions } from "../../../../packages/session-mesh/src/settings/options.js";
@@ -97,6 +98,36 @@ describe("seeds by DNS name", retryIfBusy("lookups have short intervals and time
     dns.set("mesh.test", ...hosts);
     const pods = await Promise.all(hosts.map((host) => startPod(host)));
     await untilLinked(...pods);
+  });
+
+  test("status names a host without a node, but no spare address, scale-down or forgotten seed", async () => {
+    await choosePort();
+    dns.set("a.test", "127.0.0.1", "::1");
+    for (const [at, name] of ["b", "c", "d"].entries())
+      dns.set(`${name}.test`, `127.0.0.${at + 2}`);
+    const seeds = ["a", "b", "c", "d"].map((name) => `${name}.test:${port}`);
+    const start = (host: number) => startPod(`127.0.0.${host}`, { seeds });
+    const headline = (node: Mesh) =>
+      expect.poll(async () => verdictOf(await node.inspector.cluster()).headline, {
+        timeout: 15_000,
+      });
+    const [a, b, c] = await Promise.all([start(1), start(2), start(3)]);
+    await headline(a).toBe(
+      `3 nodes run and are connected. No node answers at the seed ws://127.0.0.4:${port}, so a machine may be missing.`,
+    );
+    expect(a.problems.forget(`ws://127.0.0.4:${port}`)).toBe("forgotten");
+    await headline(b).toMatch(/^No problem found: 3 /);
+
+    await c.close();
+    await b.close();
+    const next = await start(2);
+    await until("both seeds have failed", () => {
+      return (
+        next.health().seeds.filter(({ isEmpty, address }) => isEmpty && address.includes("127."))
+          .length === 2
+      );
+    });
+    await headline(next).toMatch(/^No problem found: 2 /);
   });
 
   test("a plain host name works like dns:, also beside seeds that are addresses", async () => {
