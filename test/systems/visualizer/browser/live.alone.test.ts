@@ -131,4 +131,36 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
     ]);
     expect(faults).toEqual([]);
   });
+
+  test("stands still on a phone, shows its events, and names its address under another host", async () => {
+    const { address, page } = await startDemo();
+    await page.setViewportSize({ width: 390, height: 844 });
+    await page.goto(address);
+    await headline(page, AFTER_ALARMS).toContain("No problem found: 3");
+    await page.getByLabel("Details").check();
+    await page.locator(".session .history").waitFor();
+    const layouts = await page.evaluate<string[]>(`(async () => {
+      const seen = new Set();
+      for (let look = 0; look < 100; look++) {
+        await new Promise((resolve) => setTimeout(resolve, 100));
+        // An alarm is news, and may take space.
+        if (document.querySelector(".alarms li")) continue;
+        seen.add([...document.querySelectorAll("main > .panel")].map(({ offsetTop }) => offsetTop).join());
+      }
+      return [...seen];
+    })()`);
+    expect(layouts).toHaveLength(1);
+    const bottomOf = async (selector: string) => {
+      const { y, height } = (await page.locator(selector).boundingBox())!;
+      return y + height;
+    };
+    expect(await bottomOf(".marks li:first-child")).toBeLessThan(await bottomOf(".timeline"));
+    expect(await bottomOf(".plots")).toBeLessThan(await bottomOf(".timeline"));
+
+    const { origin, hash } = new URL(address);
+    await page.goto(address.replace("127.0.0.1", "localhost"));
+    const text = await page.locator("body").innerText();
+    expect(text).toContain(`The demo answers only at ${origin}/visualizer/`);
+    expect(text).not.toContain(new URLSearchParams(hash).get("key"));
+  });
 });
