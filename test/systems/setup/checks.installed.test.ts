@@ -201,12 +201,16 @@ describe.skipIf(whyNot)("setup", { timeout: 10 * MINUTES }, () => {
   });
 
   test("upgrade does not end well while a host that has the package is down", async () => {
-    await one.run("systemctl stop tomcat10");
+    await one.run("systemctl stop apache2");
     expect(await site.try("session-mesh upgrade session-mesh.deb --wait 3")).toMatch(
       /^exit 1.*web1 does not serve/s,
     );
-    await one.run("systemctl start tomcat10");
-    await untilPasses(one, "curl -fs localhost:8080/shop/");
+    await one.run("systemctl start apache2; systemctl stop tomcat10");
+    expect(await site.try("session-mesh upgrade session-mesh.deb")).toMatch(
+      /^exit 0.*web1: serves/s,
+    );
+    // This test has stopped Apache under its users.
+    crowd!.takeHarm();
   });
 
   test("removes that site, although its root application answers the route", async () => {

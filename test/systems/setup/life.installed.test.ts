@@ -156,11 +156,11 @@ describe.skipIf(whyNot)("a site with users", { timeout: 15 * MINUTES }, () => {
 
   test("upgrade does not take out the last host that serves", async () => {
     await two.run("echo >>/var/lib/tomcat10/lib/session-mesh-tomcat10.jar");
-    await three.run("systemctl stop tomcat10");
-    expect(await site.try("session-mesh upgrade session-mesh.deb --hosts 'web2 web3'")).toMatch(
-      /^exit 1.*only web2 serves.*Nothing was changed/s,
-    );
-    await three.run("systemctl start tomcat10");
+    await three.run("systemctl stop tomcat10; systemctl stop apache2; systemctl start tomcat10");
+    const upgrade = "session-mesh upgrade session-mesh.deb --hosts 'web2 web3' --wait 3";
+    expect(await site.try(upgrade)).toMatch(/^exit 1.*web3 does not serve.*Nothing was changed/s);
+    await three.run("systemctl start apache2");
+    await untilPasses(three, "curl -fs localhost/shop/");
   });
 
   test("remove restores every file, fails no request, and logs each user out once", async () => {

@@ -51,7 +51,7 @@ interface Connection {
 export async function connect(plan: Connection): Promise<void> {
   const { base, keepSessions, mayHaveUsers } = plan;
   await awaitSidecars(plan.machines);
-  const tomcats = [{ base, unit: requireUnit(base), wasRunning: true }];
+  const tomcats = [{ base, unit: requireUnit(base), mustRun: true }];
   // The command has asked whether this host may go down.
   const flags = {
     directory: base,

@@ -37,7 +37,7 @@ interface Disconnection {
 export async function disconnect({ discardSessions, port, wait }: Disconnection): Promise<void> {
   const tomcats = connectedBases()
     .map((base) => ({ base, unit: requireUnit(base) }))
-    .map((each) => ({ ...each, wasRunning: isActive(each.unit) }));
+    .map((each) => ({ ...each, mustRun: isActive(each.unit) }));
   const found = await Promise.all(tomcats.map(({ base }) => currentTomcat(base, "remove")));
   // A site that is asked at Tomcat's own port has a proxy that knows all Tomcats, which must stay.
   const isDirect = found.flatMap(connectorsOf).some((connector) => connector.port === port);

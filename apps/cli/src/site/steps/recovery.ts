@@ -34,7 +34,7 @@ const START_MS = 240_000;
 export interface Change {
   /** What to complete for the Tomcats that are stopped. */
   readonly kind: "connect" | "upgrade" | "disconnect";
-  readonly tomcats: readonly { base: string; unit: string; wasRunning: boolean }[];
+  readonly tomcats: readonly { base: string; unit: string; mustRun: boolean }[];
   readonly hasStoppedApache?: boolean;
   /** A plain Tomcat saves its sessions, and ends by itself, while its unit is still active. */
   readonly isSaving?: boolean;
@@ -80,7 +80,7 @@ export async function recover(): Promise<void> {
   try {
     await complete(change);
   } finally {
-    const started = change.tomcats.filter(({ wasRunning }) => wasRunning);
+    const started = change.tomcats.filter(({ mustRun }) => mustRun);
     // A Tomcat that fails to start is reported by the command, which waits for it.
     for (const { unit } of started) query("systemctl", "start", "--", unit);
     if (change.hasStoppedApache) await startApache(started);

@@ -23,7 +23,7 @@ export async function inspectUpgrade(): Promise<UpgradeFacts> {
   // After a power failure in dpkg, the package is known but not complete.
   const known = query("dpkg-query", "-W", "-f", "${Version}", "session-mesh");
   if (bases.length === 0 || !known) throw setupError("SM_SITE_NOT_CONNECTED", {});
-  for (const base of bases) requireUnit(base);
+  const serves = bases.map(requireUnit).some(isActive);
   requireInstallable("next");
   const jars = join(STAGE, "jars");
   runCommand(programOf("next"), ["tomcat-jar", jars]);
@@ -36,15 +36,16 @@ export async function inspectUpgrade(): Promise<UpgradeFacts> {
   const running = [report?.version, ...(report?.applications ?? []).map(({ jar }) => jar)];
   return {
     versions: [known, ...running].filter((each): each is string => /^\d+\.\d+/.test(each ?? "")),
-    isCurrent: isInstalled("next") && !runsOldProgram() && bases.every(hasJar),
+    isCurrent: serves && isInstalled("next") && !runsOldProgram() && bases.every(hasJar),
   };
 }
 
 /** Tomcat's stop moves its users to the other hosts, before the sidecar restarts. */
 export function upgrade(): Promise<void> {
-  const tomcats = connectedBases()
-    .map((base) => ({ base, unit: requireUnit(base) }))
-    .map((each) => ({ ...each, wasRunning: isActive(each.unit) }));
+  const all = connectedBases().map((base) => ({ base, unit: requireUnit(base) }));
+  // An earlier package may have kept Tomcat from starting.
+  const isDown = !all.some(({ unit }) => isActive(unit));
+  const tomcats = all.map((each) => ({ ...each, mustRun: isDown || isActive(each.unit) }));
   return guarded({ kind: "upgrade", tomcats }, async () => {
     say("Stopping Tomcat");
     for (const { unit } of tomcats) allowDrain(unit);
