@@ -31,8 +31,8 @@ let [one, two, three] = [] as unknown as [SystemdServer, SystemdServer, SystemdS
 let crowd: Crowd;
 let plainFiles: string[];
 
-const shownIn = (heading: string): string[] =>
-  blocksOf(sectionOf("docs/guides/TOMCAT.md", heading), "text");
+const shownIn = (heading: string, language = "text"): string[] =>
+  blocksOf(sectionOf("docs/guides/TOMCAT.md", heading), language);
 
 /** Each user must click once more, to show what the last restart has done. */
 async function harm(): Promise<ReturnType<Crowd["takeHarm"]>> {
@@ -87,7 +87,10 @@ describe.skipIf(whyNot)("a site with users", { timeout: 15 * MINUTES }, () => {
     expect(outputs.join()).not.toMatch(/smjoin|manager\b/);
     expect(await two.run("journalctl")).not.toContain("smjoin");
 
-    expect(blocksIn(outputs[3]!)).toEqual(shownIn("3. Turn on the health check"));
+    const [backend = ""] = shownIn("3. Turn on the health check", "haproxy");
+    expect(blocksIn(outputs[3]!)).toEqual([
+      backend.replace(/^ *(backend|cookie|server) .*\n/gm, ""),
+    ]);
   });
 
   test("a second setup finds nothing to do", async () => {
