@@ -35,7 +35,7 @@ export const CRAWLER_CANARIES: readonly Canary[] = [
   ]),
   canary("kept-crawlers", "a full node ends no unused session", [
     `${CORE}/budgets/capacity.ts`,
-    "if (needed <= 0) return;",
-    "return;",
+    "if (needed <= 0) return this.#ended.size > 0;",
+    "return false;",
   ]),
 ];

@@ -121,7 +121,7 @@ describe.skipIf(missing).each(RELEASES)(
       await expectFirstRelease(machine, war);
     });
 
-    test("replaces a folder that was unzipped by hand, and goes back with its last line", async () => {
+    test("replaces a folder that was unzipped by hand, and goes back with the command that it prints", async () => {
       const { machine, wars, war } = site();
       const second = await wars.build("second");
       writeFileSync(second, Buffer.concat([Buffer.from("#!/bin/sh\n"), readFileSync(second)]));
@@ -136,7 +136,7 @@ describe.skipIf(missing).each(RELEASES)(
       const [, from, to] = /^Release: (\w{8}) -> (\w{8})$/m.exec(output)!;
       const releases = { previous: { name: from }, current: { name: to } };
       expect(await history()).toMatchObject({ ...releases, isUndone: false });
-      const [, back = ""] = /session-mesh tomcat (.*) --tomcat .*\n$/.exec(output) ?? [];
+      const [, back = ""] = /^To go back: session-mesh tomcat (.*) --tomcat /m.exec(output) ?? [];
       expect(await machine.run(...back.split(" "))).toMatch(/^exit 0.*serves/s);
       expect(await history()).toMatchObject({ current: { name: from }, isUndone: true });
       const env = { ...process.env, SESSION_MESH_CONTROL_DIR: join(machine.base, "../control") };
