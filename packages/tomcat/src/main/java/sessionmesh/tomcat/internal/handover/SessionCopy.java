@@ -20,10 +20,4 @@ public interface SessionCopy {
    * Returns whether the waiters would miss no change.
    */
   boolean closeIfChanged(SessionAccess access, boolean isLogout, long askedAtNanos, long forMs);
-
-  /** Whether a Tomcat of 0.19, which takes no turns, has marked the session as held. */
-  boolean hasMark();
-
-  /** Waits until that mark is gone, and loads the session. Returns false if it has given up. */
-  boolean awaitMark(long waitMs);
 }

@@ -21,14 +21,6 @@ final class Replies {
     throw unexpectedReply();
   }
 
-  /**
-   * Reads the reply to {@code COMMAND INFO} for one command. Ask that before you send a command
-   * that 0.20 lacks: a sidecar reports an unknown one as a problem, which would stop a rollback.
-   */
-  static boolean isKnown(Object commandInfo) {
-    return array(commandInfo, 1)[0] != null;
-  }
-
   static long number(Object reply) {
     if (reply instanceof Long) return (Long) reply;
     throw unexpectedReply();

@@ -100,7 +100,6 @@ public final class ReportClient implements AutoCloseable {
    */
   public Optional<Boolean> isKeyShared(String digests) {
     try {
-      if (!knows("MESH.HASKEY")) return Optional.empty();
       Object reply = pool.call(bytesOf(Arrays.asList("MESH.HASKEY", application, digests)));
       return Optional.ofNullable(reply).map(answer -> Replies.number(answer) == 1);
     } catch (MeshUnavailableException error) {
@@ -126,8 +125,13 @@ public final class ReportClient implements AutoCloseable {
     }
   }
 
+  /**
+   * Ask this before you send a command that 0.20 lacks. A sidecar reports an unknown command as a
+   * problem, which would stop a rollback.
+   */
   private boolean knows(String command) {
-    return Replies.isKnown(pool.call(bytesOf(Arrays.asList("COMMAND", "INFO", command))));
+    Object info = pool.call(bytesOf(Arrays.asList("COMMAND", "INFO", command)));
+    return Replies.array(info, 1)[0] != null;
   }
 
   private static List<byte[]> bytesOf(List<?> words) {

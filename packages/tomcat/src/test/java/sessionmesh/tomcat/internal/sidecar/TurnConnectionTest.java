@@ -28,7 +28,7 @@ class TurnConnectionTest {
     TurnConnection connection =
         new TurnConnection(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), port), null, timeouts, prefix);
-    connection.start("turns", "/shop", Patience.FOREVER_MS, onRecall, () -> {});
+    connection.start("turns", "/shop", Patience.FOREVER_MS, onRecall);
     Cleanup.whenOver(connection::close);
     return connection;
   }
