@@ -127,18 +127,31 @@ function messageTable(messages: readonly Message[], notes: ReadonlyMap<string, s
   return table(["id", "message", "what to do"], rows);
 }
 
-/** Each `//` comment in the interface `Limits` is the heading of the limits that follow it. */
+/** The groups of limits that users rarely need, which are on a page of the internals. */
+const INNER_LIMITS = new Set(["Detecting failed nodes", "Replication", "Writing to disk"]);
+
 export function limitTables(): Regions {
+  return limitTablesFor("docs/reference", (heading) => !INNER_LIMITS.has(heading));
+}
+
+export function innerLimitTables(): Regions {
+  return limitTablesFor("docs/internals", (heading) => INNER_LIMITS.has(heading));
+}
+
+/** Each `//` comment in the interface `Limits` is the heading of the limits that follow it. */
+function limitTablesFor(folder: string, isOnPage: (heading: string) => boolean): Regions {
   const body = /^export interface Limits \{$([^]*?)^\}/m.exec(read("packages/core/src/config.ts"));
   const groups = body![1]!.split(/^ {2}\/\/ /m).slice(1);
   return Object.fromEntries(
-    groups.map((group) => {
-      const rows = [...docComments(group)].map(([name, meaning]) => [
+    groups.flatMap((group) => {
+      const heading = group.split("\n")[0]!;
+      if (!isOnPage(heading)) return [];
+      const rows = [...docComments(group, folder)].map(([name, meaning]) => [
         `\`${name}\``,
         amountOf(name as keyof Limits),
         meaning,
       ]);
-      return [group.split("\n")[0], table(["limit", "default", "meaning"], rows)];
+      return [[heading, table(["limit", "default", "meaning"], rows)]];
     }),
   );
 }
@@ -182,8 +195,8 @@ export function settingTables(): Regions {
   );
 }
 
-/** The doc comments of the members of an object, an interface or an enum, by name. */
-function docComments(source: string): Map<string, string> {
+/** The doc comments of the members of an object, an interface or an enum, for a page in `folder`. */
+function docComments(source: string, folder = "docs/reference"): Map<string, string> {
   const members = source.matchAll(
     /^ {2}\/\*\*((?:(?!\*\/)[^])*)\*\/\n {2}(?:readonly )?(\w+)[:(]/gm,
   );
@@ -192,7 +205,7 @@ function docComments(source: string): Map<string, string> {
       name,
       comment
         .replace(/\n +(\* )?/g, " ")
-        .replace(/(?<=\]\()docs\/[^)]+/g, (link) => posix.relative("docs/reference", link))
+        .replace(/(?<=\]\()docs\/[^)]+/g, (link) => posix.relative(folder, link))
         .trim(),
     ]),
   );

@@ -193,7 +193,7 @@ test("P5: the client keeps the newest revisions in whatever order responses arri
         if (step === "send") requests.push(new Map(jar));
         else if ((step === "write" || step === "read") && requests.length > 0) {
           const [came] = requests.splice(pick % requests.length, 1) as [Map<string, string>];
-          // Three leftovers end P5: see "Late responses" in docs/reference/KNOWN-LIMITS.md.
+          // Three leftovers end P5: see "Late responses" in docs/internals/EXACT-TERMS.md.
           if (came.size - slotCountOf(came) >= 3) return void (runs.cutShort += 1);
           if (step === "write") count += 1;
           const isKnown = [...came.values()].includes(String(count));
