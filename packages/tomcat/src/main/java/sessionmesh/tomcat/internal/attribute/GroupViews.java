@@ -73,7 +73,8 @@ final class GroupViews {
   /** The view in which a request finds this attribute. Without a request, it is the latest. */
   AttributeView viewOf(String name, SessionAccess access) {
     List<String> group = groups.groupOf(name);
-    return group == null || access == null ? latest : access.views.getOrDefault(group, latest);
+    AttributeView pinned = group == null || access == null ? null : access.viewOf(group);
+    return pinned == null ? latest : pinned;
   }
 
   AttributeView viewOf(Attribute attribute) {
@@ -92,14 +93,14 @@ final class GroupViews {
   void onUse(String name, SessionAccess access) {
     List<String> group = groups.groupOf(name);
     if (group == null) return;
-    AttributeView view = access.views.computeIfAbsent(group, key -> latest);
+    AttributeView view = access.pinView(group, latest);
     List<SessionAccess> accessesOnView = new ArrayList<>(accesses);
-    accessesOnView.removeIf(each -> each.isFullySaved || each.views.get(group) != view);
+    accessesOnView.removeIf(each -> each.isFullySaved() || each.viewOf(group) != view);
     for (String member : group) {
       Attribute attribute = view.objects.get(member);
-      if (accessesOnView.stream().noneMatch(each -> each.used.contains(attribute))) continue;
+      if (accessesOnView.stream().noneMatch(each -> each.uses(attribute))) continue;
       for (SessionAccess each : accessesOnView) {
-        if (!each.used.contains(attribute)) each.markUsed(attribute);
+        if (!each.uses(attribute)) each.onUsed(attribute);
       }
     }
   }
@@ -161,7 +162,7 @@ final class GroupViews {
 
   /** Copies the fields of a request's outdated views, for another copy of the session. */
   Map<List<String>, AttributeView> copyOutdatedViews(SessionAccess access) {
-    Map<List<String>, AttributeView> copies = new HashMap<>(access.views);
+    Map<List<String>, AttributeView> copies = new HashMap<>(access.views());
     copies.values().removeIf(view -> view == latest);
     copies.replaceAll(GroupViews::copyFields);
     return copies;
@@ -183,7 +184,7 @@ final class GroupViews {
       put(to, attribute);
       moved.add(attribute);
     }
-    for (SessionAccess each : accesses) each.views.replace(group, from, to);
+    for (SessionAccess each : accesses) each.onViewMoved(group, from, to);
     return moved;
   }
 

@@ -58,7 +58,7 @@ public final class ResponseCookies {
         () -> {
           SessionAccess access = accessLookup.apply(session);
           boolean isSafe =
-              SharedCaches.isPersonal(request, access != null && access.hasUsedAttributes)
+              SharedCaches.isPersonal(request, access != null && access.hasUsedAttributes())
                   && isStillValid.getAsBoolean()
                   && SharedCaches.markPrivate(request);
           if (isSafe) keepRoute(session.getIdInternal(), value);

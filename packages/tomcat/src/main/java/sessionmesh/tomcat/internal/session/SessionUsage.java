@@ -42,7 +42,7 @@ final class SessionUsage {
   }
 
   synchronized void removeEndedAccesses() {
-    uncountedAccesses.removeIf(each -> each.isRequestRecycled.getAsBoolean());
+    uncountedAccesses.removeIf(SessionAccess::isRequestRecycled);
   }
 
   /** Whether any request uses the session, including one that is not counted yet. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import sessionmesh.tomcat.internal.handover.TurnHold;
 import sessionmesh.tomcat.internal.sidecar.Change;
 import sessionmesh.tomcat.internal.value.Digest;
 
@@ -83,7 +84,7 @@ class SessionContentTest {
     receive("x", "kept");
     SessionAccess access = enter();
     content.set("x", "lost", access);
-    access.hasSaveFailed = true;
+    access.onSaveFailed();
     content.unregister(access);
     assertEquals("kept", get("x", enter()));
   }
@@ -136,7 +137,7 @@ class SessionContentTest {
     get("x", access);
     receive("x", "new");
     SessionContent other = new SessionContent();
-    SessionAccess own = new SessionAccess(() -> false);
+    SessionAccess own = new SessionAccess(() -> false, new TurnHold());
     other.register(own);
     content.copyAccessTo(access, other, own);
     assertEquals("old", other.find("x", own, false).value);
@@ -184,9 +185,9 @@ class SessionContentTest {
     StringBuilder text = new StringBuilder("a");
     content.set("x", text, access);
     save(look(access));
-    access.isFullySaved = true;
+    access.onFullySaved();
     content.set("x", text.append('b'), null);
-    assertFalse(access.isFullySaved);
+    assertFalse(access.isFullySaved());
     content.unregister(access);
     assertArrayEquals(bytesOf("ab"), save(look(enter())).set.get("a:x"));
   }
@@ -200,7 +201,7 @@ class SessionContentTest {
   }
 
   private SessionAccess enter() {
-    SessionAccess access = new SessionAccess(() -> false);
+    SessionAccess access = new SessionAccess(() -> false, new TurnHold());
     content.register(access);
     return access;
   }

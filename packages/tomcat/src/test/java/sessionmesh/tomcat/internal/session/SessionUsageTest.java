@@ -9,11 +9,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.tomcat.internal.attribute.SessionAccess;
+import sessionmesh.tomcat.internal.handover.TurnHold;
 
 class SessionUsageTest {
   private final SessionUsage usage = new SessionUsage();
   private final AtomicBoolean isOver = new AtomicBoolean();
-  private final SessionAccess access = new SessionAccess(isOver::get);
+  private final SessionAccess access = new SessionAccess(isOver::get, new TurnHold());
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

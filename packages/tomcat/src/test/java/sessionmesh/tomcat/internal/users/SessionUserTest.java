@@ -30,6 +30,7 @@ import sessionmesh.tomcat.AttributeException;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.attribute.SessionAccess;
 import sessionmesh.tomcat.internal.attribute.SessionContent;
+import sessionmesh.tomcat.internal.handover.TurnHold;
 import sessionmesh.tomcat.internal.report.Warnings;
 import sessionmesh.tomcat.internal.sidecar.Change;
 import sessionmesh.tomcat.internal.sidecar.ScriptedSidecar;
@@ -119,11 +120,11 @@ class SessionUserTest {
   @ParameterizedTest
   @ValueSource(strings = {"register ann", "provider ann,sid1"})
   void loginAfterARequestsFinalSaveRequiresAnotherSave(String step) {
-    SessionAccess access = new SessionAccess(() -> false);
+    SessionAccess access = new SessionAccess(() -> false, new TurnHold());
     content.register(access);
-    access.isFullySaved = true;
+    access.onFullySaved();
     play(step);
-    assertFalse(access.isFullySaved);
+    assertFalse(access.isFullySaved());
   }
 
   @Test
