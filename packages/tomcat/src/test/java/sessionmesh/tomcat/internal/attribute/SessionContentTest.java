@@ -75,7 +75,7 @@ class SessionContentTest {
     snapshots.get(0).kind = Snapshot.Kind.DEFERRED;
     assertEquals(Collections.singletonList("a:x"), save(snapshots).removed);
     content.unregister(access);
-    assertArrayEquals(bytesOf("bob"), save(look(null)).set.get("a:x"));
+    assertArrayEquals(bytesOf("bob"), save(look(SessionAccess.outsideRequest())).set.get("a:x"));
     assertFalse(content.hasPending());
   }
 
@@ -119,7 +119,7 @@ class SessionContentTest {
   @Test
   void aValueThatIsReplacedOutsideOfRequestsIsNotSavedLater() {
     content.set("x", "first", null);
-    save(look(null));
+    save(look(SessionAccess.outsideRequest()));
     SessionAccess access = enter();
     get("x", access);
     List<Snapshot> slow = look(access);
@@ -152,7 +152,7 @@ class SessionContentTest {
     content.set("x", null, null);
     assertEquals(List.of("a:x", "d:x"), content.fieldsRemovedBefore(System.nanoTime() + 1));
     assertEquals(List.of(), content.liveAttributes());
-    assertEquals(List.of("d:x"), save(look(null)).removed);
+    assertEquals(List.of("d:x"), save(look(SessionAccess.outsideRequest())).removed);
     assertFalse(content.has("x"));
   }
 
@@ -160,7 +160,7 @@ class SessionContentTest {
   void deferredSaveRemovesTheDefaultValueAndItsFailureDropsTheAttribute() {
     content.applyLoadedFields(Map.of("d:x", bytesOf("default")));
     content.set("x", "locked", null);
-    List<Snapshot> snapshots = look(null);
+    List<Snapshot> snapshots = look(SessionAccess.outsideRequest());
     snapshots.get(0).kind = Snapshot.Kind.DEFERRED;
     assertEquals(List.of("d:x"), save(snapshots).removed);
     content.discardPending(true);
@@ -176,7 +176,8 @@ class SessionContentTest {
     content.find("x", last, true).needsPassivation = true;
     assertEquals(
         List.of(false, true), List.of(content.unregister(first), content.unregister(last)));
-    assertEquals(List.of(0, 1), List.of(look(last).size(), look(null).size()));
+    assertEquals(
+        List.of(0, 1), List.of(look(last).size(), look(SessionAccess.outsideRequest()).size()));
   }
 
   @Test
@@ -221,7 +222,8 @@ class SessionContentTest {
   }
 
   private List<Snapshot> look(SessionAccess access) {
-    List<Snapshot> snapshots = content.beginSnapshots(access, access == null, new HashSet<>());
+    List<Snapshot> snapshots =
+        content.beginSnapshots(access, access.isOutsideRequest(), new HashSet<>());
     for (Snapshot each : snapshots) {
       each.kind = each.attribute.value == null ? Snapshot.Kind.REMOVED : Snapshot.Kind.VALUE;
       each.bytes = bytesOf(String.valueOf(each.attribute.value));
