@@ -45,7 +45,7 @@ public final class EntryValve implements Valve {
       invokeNext(request, response);
     } finally {
       Exchange exchange = Exchange.current();
-      if (exchange != null) exchange.detachThread();
+      if (exchange != null) exchange.gate.onThreadLeft();
       Exchange.bindToThread(outerRequest);
     }
   }
@@ -57,12 +57,11 @@ public final class EntryValve implements Valve {
       Exchange.currentOrCreate().fail(error);
     } catch (Exception error) {
       Exchange exchange = Exchange.current();
-      if (exchange == null || exchange.failure() != error) throw Unchecked.rethrow(error);
+      if (exchange == null || exchange.failure.error() != error) throw Unchecked.rethrow(error);
     }
     Exchange exchange = Exchange.current();
     if (exchange == null) return;
-    exchange.save(!request.isAsync());
-    if (exchange.needsErrorResponse()) exchange.sendErrorResponse();
+    exchange.gate.onEngineReturned();
     AnswerCounter.onAnswer(request, exchange);
   }
 

@@ -17,7 +17,7 @@ import sessionmesh.tomcat.internal.attribute.SessionAccess;
 
 /**
  * The session cookie and the version cookies of one response. They can change until {@link
- * Exchange} lets the headers go. Like the response itself, this class has no lock.
+ * ResponseGate} lets the headers go. Like the response itself, this class has no lock.
  */
 public final class ResponseCookies {
   private static final int COOKIE_AGE_SECONDS = 60;
