@@ -8,7 +8,7 @@ const EMBEDDED = TEST.replace("internal", "embedded");
 export const JAVA_MUTANTS: readonly Mutant[] = [
   {
     name: "a stale read is not marked",
-    file: `${MAIN}/session/SessionSync.java`,
+    file: `${MAIN}/session/SessionLoader.java`,
     find: "if (isRequest && loaded.isStale) exchange.markStale();",
     replace: "",
     tests: [`${TEST}/session/SessionSyncTest.java`],
@@ -29,7 +29,7 @@ export const JAVA_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a lost session is restored in part",
-    file: `${MAIN}/session/SessionSync.java`,
+    file: `${MAIN}/session/SessionSaver.java`,
     find: "session.content.storedFields().forEach(change.set::putIfAbsent);",
     replace: "",
     tests: [`${TEST}/session/SessionSyncTest.java`],

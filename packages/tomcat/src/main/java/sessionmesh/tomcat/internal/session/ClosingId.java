@@ -98,7 +98,7 @@ final class ClosingId {
     Change change = new Change();
     change.put(ClosingMark.FIELD, mark);
     try {
-      session.sync.saveDirectly(change, client);
+      session.sync.saver.saveDirectly(change, client);
       return true;
     } catch (MeshUnavailableException error) {
       session.services.outcomes.onOutage();

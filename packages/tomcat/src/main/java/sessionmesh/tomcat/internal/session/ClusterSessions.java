@@ -20,7 +20,7 @@ import org.apache.catalina.Session;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.container.Application;
 import sessionmesh.tomcat.internal.request.Exchange;
-import sessionmesh.tomcat.internal.session.SessionSync.LoadOutcome;
+import sessionmesh.tomcat.internal.session.SessionLoader.LoadOutcome;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
 import sessionmesh.tomcat.internal.value.UnsealedFields;
 
