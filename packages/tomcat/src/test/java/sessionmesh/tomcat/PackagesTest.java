@@ -2,6 +2,7 @@ package sessionmesh.tomcat;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -14,6 +15,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.apache.catalina.Session;
 import org.junit.jupiter.api.Test;
+import sessionmesh.tomcat.internal.attribute.SessionAccess;
+import sessionmesh.tomcat.internal.handover.TurnHold;
 import sessionmesh.tomcat.internal.session.SessionServices;
 
 class PackagesTest {
@@ -57,6 +60,26 @@ class PackagesTest {
         .haveNameMatching(".*\\.(IdChange|Logout)")
         .should()
         .accessFieldWhere(JavaAccess.Predicates.target(HasOwner.Predicates.With.owner(isSession)))
+        .check(JAR);
+  }
+
+  @Test
+  void noClassCanAssignAnothersFieldOfARequest() {
+    fields()
+        .that()
+        .areDeclaredInClassesThat(belongToAnyOf(SessionAccess.class, TurnHold.class))
+        .and()
+        .areNotStatic()
+        .should()
+        .bePrivate()
+        .check(JAR);
+    fields()
+        .that()
+        .areDeclaredInClassesThat(resideInAPackage("..internal.request"))
+        .should()
+        .bePrivate()
+        .orShould()
+        .beFinal()
         .check(JAR);
   }
 
