@@ -81,7 +81,8 @@ async function countClicks(apps: readonly App[], path: string): Promise<number> 
 /** The clicks that count with the mesh, and with DeltaManager. */
 async function compare(variant: Variant, path: string): Promise<{ mesh: number; delta: number }> {
   const jar = await builder.build(BOOT_3, variant);
-  const apps = await site.startBoth(jar);
+  // For ten seconds, the last test's killed shop still counts as running under its name.
+  const apps = await site.startBoth(jar, () => ({ "spring.application.name": "views" }));
   const mesh = await countClicks(apps, path);
   await site.stopApps();
   const ports = [await freePort(), await freePort()];

@@ -154,9 +154,10 @@ test("P11: values accepted through the Express middleware reach current and rele
       .map((each) => each.split(";")[0])
       .join("; ");
     accepted += 1;
-    await cluster.expectSame(nodes, async (node) => {
-      return (await fetch(node.origin, { headers: { cookie } })).text();
-    });
+    const show = (node: ServedNode) => fetch(node.origin, { headers: { cookie } });
+    await cluster.expectSame(nodes.slice(0, 2), async (node) => (await show(node)).text());
+    // The previous release sorts the keys of an object.
+    await cluster.expectSame(nodes, async (node) => (await show(node)).json());
   });
   await fc.assert(property, { numRuns: RUNS });
   expect(accepted).toBeGreaterThan(RUNS / 10);
