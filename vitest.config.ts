@@ -6,6 +6,7 @@ import { earlyReporter } from "./test/kit/runner/early-reporter.js";
 import { gapsReporter } from "./test/kit/runner/gaps-reporter.js";
 import { otherRunsReporter } from "./test/kit/runner/other-runs-reporter.js";
 import { plainExports } from "./test/kit/runner/plain-exports.js";
+import { LongestFirst } from "./test/kit/runner/sequencer.js";
 import { sources } from "./test/kit/sources.js";
 import { timesReporter } from "./test/kit/runner/times-reporter.js";
 import { isInRun, QUICK } from "./test/runs.js";
@@ -38,6 +39,9 @@ const MOCKING = tests
 /** One test runs hundreds of seeds. */
 const SEEDED_MS_MAX = 1_800_000;
 
+/** Most real-time tests wait for other processes, so two cores can run three of them. */
+const WORKERS = Math.max(3, availableParallelism() - 1);
+
 function inRealTime(test: TestProjectInlineConfiguration["test"]): TestProjectInlineConfiguration {
   return {
     extends: true,
@@ -49,6 +53,8 @@ function inRealTime(test: TestProjectInlineConfiguration["test"]): TestProjectIn
       ],
       // After the simulations, which use every core.
       sequence: { groupOrder: 1 },
+      // The gate's longest file waits for most of the run, so it gets a worker of its own.
+      ...(run === "gate" && { maxWorkers: WORKERS + 1 }),
       ...test,
     },
   };
@@ -82,8 +88,8 @@ export default defineConfig({
     // Long enough for a property test on a machine that is busy with others.
     testTimeout: 180_000,
     hookTimeout: 180_000,
-    // Most real-time tests wait for other processes, so two cores can run three of them.
-    maxWorkers: Math.max(3, availableParallelism() - 1),
+    maxWorkers: WORKERS,
+    sequence: { sequencer: LongestFirst },
     // test/runs.ts says which files run. These say how.
     projects: [
       // Core and the simulator keep no state between runs, so these files share their loaded modules.

@@ -33,6 +33,9 @@ export const SLOW_UNITS = [
   "packages/session-mesh/src/transports/seal.test.ts",
 ];
 
+/** It takes five minutes for each version of Tomcat, and mostly waits. A run starts it first. */
+export const LONGEST = "test/systems/tomcat/deploy/deploy.test.ts";
+
 /**
  * The gate runs the rest of the quick tests and these files, each for what only it shows there. If
  * the gate passes 15 minutes twice, remove a line: a part still runs that file.
@@ -64,14 +67,12 @@ export const END_TO_END = [
   "test/processes/security/fuzz/mesh-port.test.ts",
   // P13 on Tomcat: all of a user's sessions end.
   "test/systems/tomcat/users.test.ts",
-  // P14, and Tomcat 9 beside 11.
-  "test/systems/tomcat/releases.test.ts",
   // P15: one winner for a claim.
   "test/systems/sidecar/interop/claims.test.ts",
   // A backup, and its restore.
   "test/processes/session-mesh/command/backup.test.ts",
   // P7 on Tomcat behind Apache; `tomcat deploy` takes a bad release back.
-  "test/systems/tomcat/deploy/deploy.test.ts",
+  LONGEST,
   // `session-mesh deploy` stops at the first host that fails.
   "test/systems/rollout/deploy.test.ts",
   // `npm run demo`.

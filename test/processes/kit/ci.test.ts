@@ -29,15 +29,15 @@ function run(line: string, FAILING = "nothing") {
   return { status, output, ran: output.match(/^\w+(?= took)/gm) ?? [] };
 }
 
-test.each([".ci/install", "check", "npm test", "sim --", "pack-all", "mvn", "gate /"])(
-  "the gate fails with the step %s",
-  (step) => {
-    expect(run(".ci/run", step)).toMatchObject({
-      status: 1,
-      output: expect.stringMatching(/FAILED .*\ngate took/),
-    });
-  },
-);
+const STEPS = [".ci/install", "check", "npm test", "--seeds", "--exhaustive", "pack-all", "mvn"];
+
+test.each([...STEPS, "gate /"])("the gate fails with the step %s", (step) => {
+  // The simulator runs beside other steps, so one of those can end after it.
+  expect(run(".ci/run", step)).toMatchObject({
+    status: 1,
+    output: expect.stringMatching(/FAILED .*\n(Passed .*\n)*gate took/),
+  });
+});
 
 test("the summary names a failed Java test", () => {
   const [steps, summary] = run(".ci/run", "mvn").output.split("The longest files");
