@@ -105,9 +105,16 @@ export const JAVA_MUTANTS: readonly Mutant[] = [
     tests: [`${EMBEDDED}/ClosingIdTest.java`],
   },
   {
+    name: "a reader saves a waiting login under the old id",
+    file: `${MAIN}/session/ClosingId.java`,
+    find: "session.content.withholdWritesOf(access);",
+    replace: "",
+    tests: [`${EMBEDDED}/ClosingIdTest.java`],
+  },
+  {
     name: "a logout under a closed id ends nothing",
     file: `${MAIN}/session/MeshSession.java`,
-    find: "original.logOut(true);",
+    find: "closed.logOut(true);",
     replace: "return;",
     tests: [`${EMBEDDED}/ClosingIdTest.java`],
   },

@@ -79,12 +79,19 @@ class ClosingIdTest {
         case "remove" -> request.getSession().removeAttribute("due");
         case "renew" -> request.getSession().setAttribute("due", "again");
         case "restore" -> request.getSession().setAttribute("due", "yes");
+        case "signIn" -> request.getSession().setAttribute("signedIn", "bob");
         case "login" -> request.login("ada", Server.PASSWORD);
         case "rotate" -> request.changeSessionId();
         case "keepId" -> one.manager().sessionOfRequest().setId(old.id());
         case "invalidate" -> request.getSession(false).invalidate();
         case "removeUser" -> request.getSession(false).removeAttribute("user");
         case "logout" -> request.logout();
+        case "logOutIfUser" -> {
+          if (request.getSession().getAttribute("user") != null) request.getSession().invalidate();
+        }
+        case "endIfEmpty" -> {
+          if (request.getSession().getAttribute("cart") == null) request.getSession().invalidate();
+        }
         default -> throw new IllegalArgumentException(step);
       }
     }
@@ -112,17 +119,19 @@ class ClosingIdTest {
   private void overlap(String beforeClick, String afterClick) throws Exception {
     Gate gate = new Gate();
     page = one.begin(user, "/", gate, running(beforeClick, gate, afterClick));
-    Server.Code looking =
-        (request, response) -> {
-          Object seen = LOOK.serve(request, response);
-          clickGate.pass();
-          // After a logout, the request has a new session.
-          if (Carts.cartOf(request) != null) Carts.cartOf(request).add("click");
-          return seen;
-        };
-    click = Carts.waitingClick(two, old, looking);
+    click = Carts.waitingClick(two, old, pausingClick());
     gate.open();
     clickGate.awaitArrival();
+  }
+
+  private Server.Code pausingClick() {
+    return (request, response) -> {
+      Object seen = LOOK.serve(request, response);
+      clickGate.pass();
+      // After a logout, the request has a new session.
+      if (Carts.cartOf(request) != null) Carts.cartOf(request).add("click");
+      return seen;
+    };
   }
 
   /** Returns what the click has seen. */
@@ -143,9 +152,7 @@ class ClosingIdTest {
     "remove, invalidate, [] ann null",
     "read, remove rotate, [] ann yes",
     "read, remove invalidate, [] ann yes",
-    "set, rotate, [] ann yes",
     "read, set invalidate, [] ann yes",
-    "add, rotate, [] ann yes",
     "read, add invalidate, [] ann yes"
   })
   void clickSeesOnlyEarlierRemovalsAndNewRequestsSeeNothing(
@@ -157,6 +164,76 @@ class ClosingIdTest {
     assertEquals(id, old.id());
     assertEquals(expected, finish());
     assertEquals("no session", strangerSees(two));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"set", "add"})
+  void newRequestsSeeTheSavedStateIfALoginHasRemovedNothing(String login) throws Exception {
+    start(manager -> {});
+    String id = old.id();
+    overlap(login, "rotate");
+    assertEquals(List.of(BEFORE, BEFORE), List.of(strangerSees(one), strangerSees(two)));
+    assertEquals("ok", serve(one, old, "endIfEmpty renew"));
+    assertEquals(id, old.id());
+    assertEquals(BEFORE, finish());
+    assertEquals("no session", strangerSees(two));
+    assertEquals("yes", two.get(user, "due"));
+    assertEquals(List.of(), one.ended);
+  }
+
+  @Test
+  void logoutThatFirstChecksTheUserEndsTheSessionOfAWaitingLogin() throws Exception {
+    start(manager -> {});
+    overlap("read", "set rotate");
+    assertEquals("ok", serve(one, old, "logOutIfUser"));
+    clickGate.open();
+    page.result();
+    assertEquals("no session", two.serve(user, LOOK).toString());
+  }
+
+  @Test
+  void copyOfTheSavedStateDoesNotOutliveALogoutOnAnotherTomcat() throws Exception {
+    start(manager -> {});
+    overlap("read", "set rotate");
+    two.use(new Browser(), own -> two.manager().findSession(old.id()).expire());
+    assertEquals("no session", strangerSees(one));
+  }
+
+  /** The reader has got the attributes before the login changes them, and ends during its wait. */
+  private void overlapBesideReader(String login) throws Exception {
+    Gate gate = new Gate();
+    Server.Code reading =
+        (request, response) -> {
+          LOOK.serve(request, response);
+          gate.pass();
+          return "ok";
+        };
+    Task<Browser.Page> reader = one.begin(user, "/", gate, reading);
+    Gate first = new Gate();
+    page = one.begin(user, "/", first, running("read", first, login));
+    click = Carts.waitingClick(two, old, pausingClick());
+    first.open();
+    untilEquals(EMPTY, () -> strangerSees(two));
+    gate.open();
+    reader.result();
+    clickGate.awaitArrival();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"set, [click] bob yes", "remove, [click] ann null"})
+  void readerDoesNotSaveWhatTheLoginHasSetUnderTheOldId(String login, String after)
+      throws Exception {
+    start(manager -> {});
+    overlapBesideReader(login + " rotate");
+    assertEquals(BEFORE, finish());
+    assertEquals(after, two.serve(user, LOOK).toString());
+  }
+
+  @Test
+  void newRequestsSeeNothingIfAReaderMaySaveALoginInABean() throws Exception {
+    start(manager -> {});
+    overlapBesideReader("add rotate");
+    assertEquals(List.of(EMPTY, EMPTY), List.of(strangerSees(one), strangerSees(two)));
   }
 
   @ParameterizedTest
@@ -180,13 +257,22 @@ class ClosingIdTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"invalidate, true", "invalidate, false", "removeUser, true", "logout, false"})
-  void logoutUnderTheClosedIdEndsTheSession(String logout, boolean isHere) throws Exception {
+  @CsvSource({
+    "remove, invalidate, true",
+    "remove, invalidate, false",
+    "remove, removeUser, true",
+    "remove, logout, false",
+    "set, invalidate, true",
+    "set, removeUser, true",
+    "set, logout, true"
+  })
+  void logoutUnderTheClosedIdEndsTheSession(String login, String logout, boolean isHere)
+      throws Exception {
     start(manager -> manager.setUserAttribute("user"));
     serve(one, user, "login");
     old = user.copy();
     String id = old.id();
-    overlap("read", "set rotate");
+    overlap("read", login + " rotate");
     assertEquals("ok", serve(isHere ? one : two, old, logout));
     untilEquals("no session", () -> strangerSees(one));
     clickGate.open();
@@ -196,10 +282,10 @@ class ClosingIdTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void logoutThatBeganUnderTheClosedIdEndsTheNewId(boolean isHere) throws Exception {
+  @CsvSource({"remove, true", "remove, false", "set, true"})
+  void logoutThatBeganUnderTheClosedIdEndsTheNewId(String login, boolean isHere) throws Exception {
     start(manager -> {});
-    overlap("read", "set rotate");
+    overlap("read", login + " rotate");
     Gate gate = new Gate();
     Task<Browser.Page> logout =
         (isHere ? one : two).begin(old, "/", gate, running("read", gate, "invalidate"));
@@ -272,7 +358,7 @@ class ClosingIdTest {
               }
             });
     String id = old.id();
-    overlap("read", "set rotate");
+    overlap("read", "set remove rotate");
     Server.Code planting =
         (request, response) -> {
           request.getSession().setAttribute("due", "planted");
@@ -283,18 +369,48 @@ class ClosingIdTest {
     assertEquals(id, old.id());
     untilEquals(List.of(id), () -> one.live);
     finish();
-    assertEquals("[click] bob yes", two.serve(user, LOOK).toString());
+    assertEquals("[click] bob null", two.serve(user, LOOK).toString());
   }
 
   @Test
-  void secondLoginUnderTheClosedIdGetsASessionOfItsOwn() throws Exception {
+  void secondLoginOnTheSavedStateKeepsTheCartAndEndsWithTheFirst() throws Exception {
     start(manager -> {});
     overlap("read", "set rotate");
+    Browser second = old.copy();
+    Task<String> login = Task.call(() -> serve(one, second, "set rotate"));
+    login.assertWaits(300);
+    finish();
+    assertEquals("ok", login.result());
+    assertEquals("[] bob yes", two.serve(second, LOOK).toString());
+    serve(two, second, "invalidate");
+    assertEquals("no session", two.serve(user, LOOK).toString());
+  }
+
+  @Test
+  void secondLoginUnderAHiddenIdGetsASessionOfItsOwn() throws Exception {
+    start(manager -> {});
+    overlap("read", "set remove rotate");
     Browser second = old.copy();
     serve(one, second, "set rotate");
     finish();
     assertEquals("null bob null", two.serve(second, LOOK).toString());
-    assertEquals("[click] bob yes", two.serve(user, LOOK).toString());
+    assertEquals("[click] bob null", two.serve(user, LOOK).toString());
+  }
+
+  @Test
+  void hiddenIdStaysHiddenWhileTheLoginWaitsForTheMesh() throws Exception {
+    Link link = Link.to(Sidecar.shared(0).port);
+    start(Site.behind(link, "fail"), manager -> {});
+    overlap("read", "remove rotate signIn");
+    Gate saving = new Gate();
+    link.holdAt("signedIn", saving);
+    clickGate.open();
+    saving.awaitArrival();
+    long waitingCount = Server.waitingCount();
+    Task<String> stranger = Task.call(() -> strangerSees(one));
+    until("it waits for the save", () -> Server.waitingCount() > waitingCount);
+    saving.open();
+    assertEquals(EMPTY, stranger.result());
   }
 
   @Test

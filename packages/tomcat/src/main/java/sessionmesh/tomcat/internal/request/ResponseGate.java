@@ -219,10 +219,7 @@ public final class ResponseGate implements ActionHook {
     return HTML_TYPE.matcher(type).lookingAt();
   }
 
-  /**
-   * Removals come last, because they matter least and are only safe beside the new
-   * exchange.cookies.
-   */
+  /** Removals come last, because they matter least and are only safe beside the new cookies. */
   private void addPendingHeaders() {
     boolean hasAllCookies = exchange.cookies.addVersionCookies();
     if (exchange.isStale() && !response.containsHeader(STALE_HEADER))

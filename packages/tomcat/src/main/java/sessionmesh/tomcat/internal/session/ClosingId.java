@@ -5,9 +5,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import sessionmesh.tomcat.AttributeException;
 import sessionmesh.tomcat.MeshUnavailableException;
 import sessionmesh.tomcat.internal.attribute.SessionAccess;
+import sessionmesh.tomcat.internal.attribute.SessionContent;
+import sessionmesh.tomcat.internal.jvm.Uninterruptibly;
 import sessionmesh.tomcat.internal.sidecar.Change;
 import sessionmesh.tomcat.internal.sidecar.MeshClient;
 
@@ -15,20 +19,37 @@ import sessionmesh.tomcat.internal.sidecar.MeshClient;
  * Keeps a login from the old id (M13) while its request lets the waiters on other Tomcats go first.
  *
  * <p>Any unsaved change may be the login: a new attribute, a changed bean, or the removal of a flag
- * such as "second factor due". So if the running requests have one, the id is <em>closed</em>:
+ * such as "second factor due". So if the running requests have one, the id is <em>closed</em>, and
+ * no new request on this Tomcat gets the session's objects.
  *
  * <ul>
- *   <li>A new request, on any Tomcat, gets an empty <em>stand-in</em> for the session. Its writes
- *       are dropped, but its logout ends the session.
+ *   <li>If the saved state is safe to show, such a request gets a temporary copy of it, like one
+ *       that arrives during the change itself (see {@link OldId}). Other Tomcats notice nothing.
+ *   <li>Otherwise the id is <em>hidden</em>: a new request, on any Tomcat, gets an empty
+ *       <em>stand-in</em> for the session.
+ *   <li>The writes to a copy or a stand-in are dropped, but its logout ends the session.
  *   <li>A waiter sees no unsaved change, except the removals that were made before it asked for its
  *       turn. One Tomcat would have shown it those too, and they keep it from reusing a token.
  * </ul>
  */
 final class ClosingId {
+  private static final long POLL_INTERVAL_MS = 10;
+
+  /** The id that one request has closed. */
+  private static final class Closure {
+    final String id;
+    volatile boolean isHidden = true;
+    volatile long deadlineNanos;
+
+    Closure(String id) {
+      this.id = id;
+    }
+  }
+
   private final MeshSession session;
 
-  /** The id that each request on this Tomcat has closed, and has yet to end. */
-  private final Map<SessionAccess, String> closers = new ConcurrentHashMap<>(2);
+  /** The requests on this Tomcat that have closed an id, and have yet to end it. */
+  private final Map<SessionAccess, Closure> closers = new ConcurrentHashMap<>(2);
 
   /** The fields that this Tomcat has listed as removed. Its requests have yet to save that. */
   private final Set<String> listedHere = new CopyOnWriteArraySet<>();
@@ -41,13 +62,21 @@ final class ClosingId {
    * Closes the id if the running requests have changed anything.
    *
    * @param askedAtNanos when another Tomcat last asked for the turn
-   * @param forMs how long the id stays closed on other Tomcats if this one fails
+   * @param forMs how long others may count on the request, which may fail
    * @return whether the waiters would miss no change
    */
   boolean closeIfChanged(SessionAccess access, boolean isLogout, long askedAtNanos, long forMs) {
     boolean hasChanges = session.serializer.hasChanges();
     if (!hasChanges && !session.content.hasRemovals()) return true;
-    closers.put(access, session.getIdInternal());
+    // Close first. A request that arrives now then either finds the id closed, or counts as
+    // running.
+    boolean isFirstRound =
+        closers.putIfAbsent(access, new Closure(session.getIdInternal())) == null;
+    Closure closure = closers.get(access);
+    closure.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(forMs);
+    session.content.withholdWritesOf(access);
+    if (isFirstRound) closure.isHidden = isLogout || !isSavedStateSafe();
+    if (!closure.isHidden) return false;
     List<String> removed = session.content.fieldsRemovedBefore(askedAtNanos);
     listedHere.addAll(removed);
     byte[] mark = ClosingMark.format(session, forMs, isLogout, removed);
@@ -56,13 +85,26 @@ final class ClosingId {
         && !session.content.hasRemovalsSince(askedAtNanos);
   }
 
+  /**
+   * Whether the saved state is whole, has no used token, and will stay without the login. Another
+   * running request may save an object into which the login was written.
+   */
+  private boolean isSavedStateSafe() {
+    SessionContent content = session.content;
+    if (session.isInUseByOthers() || content.hasPending() || content.hasSavedValueInUse())
+      return false;
+    return !content.hasRemovals() && !content.hasLocal();
+  }
+
   /** Call it when the request has ended the id, or has failed to. */
   void reopen(SessionAccess access) {
-    String id = closers.get(access);
-    if (id == null) return;
+    Closure closure = closers.get(access);
+    if (closure == null) return;
+    session.content.releaseWritesOf(access);
     boolean hasKeptId =
-        id.equals(session.getIdInternal()) && session.isLive() && !session.isSuperseded();
-    if (hasKeptId && closers.size() == 1) store(null, session.services.sidecar.failFastClient);
+        closure.id.equals(session.getIdInternal()) && session.isLive() && !session.isSuperseded();
+    if (hasKeptId && closure.isHidden && closers.size() == 1)
+      store(null, session.services.sidecar.failFastClient);
     closers.remove(access);
     if (!hasKeptId && closers.isEmpty()) listedHere.clear();
   }
@@ -77,14 +119,30 @@ final class ClosingId {
    * Whether a request on this Tomcat has closed this id. The session's objects have its changes.
    */
   boolean isClosedHere(String id) {
-    return !closers.isEmpty() && closers.containsValue(id);
+    return hasClosure(each -> each.id.equals(id));
+  }
+
+  /** Whether a request on this Tomcat has hidden this id. */
+  boolean isHiddenHere(String id) {
+    return hasClosure(each -> each.id.equals(id) && each.isHidden);
+  }
+
+  private boolean hasClosure(Predicate<Closure> matches) {
+    return !closers.isEmpty() && closers.values().stream().anyMatch(matches);
+  }
+
+  /** Waits until no request on this Tomcat is about to end this id. Returns whether that is so. */
+  boolean awaitEnd(String id) {
+    while (hasClosure(each -> each.id.equals(id) && System.nanoTime() - each.deadlineNanos < 0))
+      Uninterruptibly.sleep(POLL_INTERVAL_MS);
+    return !isClosedHere(id);
   }
 
   /**
-   * Whether the last load has found the id closed. If the closer has failed, this completes its
+   * Whether the last load has found the id hidden. If the closer has failed, this completes its
    * logout, or else opens the id again.
    */
-  boolean isClosedInMesh() {
+  boolean isHiddenInMesh() {
     MeshClient client = session.services.sidecar.client;
     ClosingMark mark = ClosingMark.of(session);
     if (mark == null || !mark.hasLapsed(client)) return mark != null;

@@ -65,9 +65,6 @@ final class Click {
   /** Only of a request that was delayed: whether it found a session. */
   Boolean hasSession;
 
-  /** The id of that session. */
-  String foundId;
-
   boolean isDelayed;
 
   /** Whether it got a copy from before a login on its own Tomcat. */
