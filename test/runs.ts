@@ -67,6 +67,8 @@ export const END_TO_END = [
   "test/processes/security/fuzz/mesh-port.test.ts",
   // P13 on Tomcat: all of a user's sessions end.
   "test/systems/tomcat/users.test.ts",
+  // P14, and Tomcat 9 beside 11.
+  "test/systems/tomcat/releases.test.ts",
   // P15: one winner for a claim.
   "test/systems/sidecar/interop/claims.test.ts",
   // A backup, and its restore.
