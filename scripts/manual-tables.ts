@@ -211,8 +211,14 @@ function docComments(source: string, folder = "docs/reference"): Map<string, str
   );
 }
 
+/** Outside a code span, Markdown would take `<Manager>` for an HTML tag. */
+function escaped(cell: string): string {
+  return cell
+    .replace(/`[^`]*`|<(?=[a-z/])/gi, (found) => (found === "<" ? "&lt;" : found))
+    .replaceAll("|", "\\|");
+}
+
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const lineOf = (cells: readonly string[]): string =>
-    `| ${cells.map((cell) => cell.replaceAll("|", "\\|")).join(" | ")} |`;
+  const lineOf = (cells: readonly string[]): string => `| ${cells.map(escaped).join(" | ")} |`;
   return [lineOf(head), `|${"---|".repeat(head.length)}`, ...rows.map(lineOf)].join("\n");
 }
