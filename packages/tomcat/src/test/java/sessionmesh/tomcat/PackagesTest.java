@@ -2,7 +2,6 @@ package sessionmesh.tomcat;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -13,6 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.properties.HasOwner;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import org.apache.catalina.Session;
 import org.junit.jupiter.api.Test;
 import sessionmesh.tomcat.internal.attribute.SessionAccess;
@@ -65,7 +65,7 @@ class PackagesTest {
 
   @Test
   void noClassCanAssignAnothersFieldOfARequest() {
-    fields()
+    ArchRuleDefinition.fields()
         .that()
         .areDeclaredInClassesThat(belongToAnyOf(SessionAccess.class, TurnHold.class))
         .and()
@@ -73,7 +73,7 @@ class PackagesTest {
         .should()
         .bePrivate()
         .check(JAR);
-    fields()
+    ArchRuleDefinition.fields()
         .that()
         .areDeclaredInClassesThat(resideInAPackage("..internal.request"))
         .should()
