@@ -11,9 +11,9 @@ export const PROMISE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "P3: regenerate forgets the writes that are under way",
-    file: "packages/session-mesh/src/request/request-session.ts",
-    find: "next.#pending = this.#pending;",
-    replace: "",
+    file: "packages/session-mesh/src/request/running-request.ts",
+    find: "this.#isStale = false;",
+    replace: "this.#isStale = false; this.#pending = undefined;",
     tests: ["packages/session-mesh/src/request/request-session.test.ts"],
   },
   {

@@ -189,7 +189,7 @@ export const APP_CANARIES: readonly Canary[] = [
     NEW_ID,
     "adapter",
     {
-      file: `${LIBRARY}/request/request-session.ts`,
+      file: `${LIBRARY}/request/current-id.ts`,
       find: "touch: !isFirstRequest,",
       replace: "touch: false,",
     },
@@ -331,8 +331,8 @@ export const APP_CANARIES: readonly Canary[] = [
     },
   ),
   canary("short-cookie", "a version cookie lasts only a minute in a cut", OLDER, "adapter", {
-    file: `${LIBRARY}/request/request-session.ts`,
-    find: "isLasting ? this.#adapter.mesh.limits.goneAfterMs : ",
+    file: `${LIBRARY}/request/running-request.ts`,
+    find: "isLasting ? this.adapter.mesh.limits.goneAfterMs : ",
     replace: "",
   }),
   canary("plain-provisional", "a provisional session shows what had expired", EXPIRED, "handles", {

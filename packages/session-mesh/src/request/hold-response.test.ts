@@ -10,7 +10,7 @@ import { pipeline } from "node:stream/promises";
 import { afterEach, expect, test } from "vitest";
 import { listenOnLoopback, until } from "../../../../test/kit/index.js";
 import { holdResponse } from "./hold-response.js";
-import type { HeadVerdict } from "./request-session.js";
+import type { HeadVerdict } from "./running-request.js";
 import type { SessionFailure } from "./session-adapter.js";
 
 type Handler = (res: ServerResponse, req: IncomingMessage) => unknown;

@@ -11,7 +11,7 @@ import type { ServerResponse } from "node:http";
 import { errorText } from "../messages/mesh-error.js";
 import { addCookies, type ResponseFields } from "./cookie-headers.js";
 import { abortResponse, emptyAnswer } from "./empty-answer.js";
-import type { HeadVerdict } from "./request-session.js";
+import type { HeadVerdict } from "./running-request.js";
 import type { SessionFailure, SubstituteAnswer } from "./session-adapter.js";
 import { gateResponse } from "./socket-gate.js";
 

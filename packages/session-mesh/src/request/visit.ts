@@ -5,7 +5,8 @@ import {
   requestCookies,
   type ResponseFields,
 } from "./cookie-headers.js";
-import { type HeadVerdict, Session, type SessionHost } from "./request-session.js";
+import { Session, type SessionHost } from "./request-session.js";
+import type { HeadVerdict } from "./running-request.js";
 import type { SessionAdapter } from "./session-adapter.js";
 
 /** The part of a `Request` that the adapter uses. */
