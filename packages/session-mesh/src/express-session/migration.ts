@@ -60,6 +60,13 @@ type InMesh<T> = () => T | Promise<T>;
  */
 export type WriteKind = "session" | "key" | "visitor";
 
+interface StoreParts {
+  readonly settings: StoreSettings;
+  readonly keys: ReusableKeys;
+  readonly rawIdOf: RawIdOf;
+  readonly hasKoaCalled: () => boolean;
+}
+
 /** Wraps each call of a `MeshStore`. */
 export class Migration {
   readonly #mesh: Mesh;
@@ -83,14 +90,14 @@ export class Migration {
   constructor(
     mesh: Mesh,
     migration: MigrationSettings,
-    { settings, keys, rawIdOf }: { settings: StoreSettings; keys: ReusableKeys; rawIdOf: RawIdOf },
+    { settings, keys, rawIdOf, hasKoaCalled }: StoreParts,
   ) {
     this.#mesh = mesh;
     this.#sessions = mesh.sessions.exact;
     this.#settings = settings;
     this.#keys = keys;
     this.#rawIdOf = rawIdOf;
-    this.#old = new OldStore(migration.store);
+    this.#old = new OldStore(migration.store, hasKoaCalled);
     const { users } = this.#sessions.context;
     this.#logins = users && new OldLogins(users);
     this.#isOldDeciding = migration.decides === "old";
@@ -107,11 +114,6 @@ export class Migration {
         finding({ id: "migration-failing", node: mesh.node }, "SM_MIGRATION_FAILING", { reason }),
       ];
     });
-  }
-
-  /** Call it before each call that koa-session makes. */
-  noteKoaCaller(): void {
-    this.#old.noteKoaCaller();
   }
 
   async get<T>(sid: string, inMesh: InMesh<T | null>): Promise<T | null> {

@@ -40,17 +40,19 @@ type OldStoreCallback<T> = (error: unknown, result?: T) => void;
 /** Every call rejects if the store fails or does not answer in time. */
 export class OldStore {
   readonly #store: OtherStore;
-  #isOfKoa = false;
+  readonly #hasKoaCalled: () => boolean;
 
-  constructor(store: OtherStore | KoaStore) {
+  constructor(store: OtherStore | KoaStore, hasKoaCalled: () => boolean) {
     this.#store = store as OtherStore;
+    this.#hasKoaCalled = hasKoaCalled;
   }
 
   /** Both kinds of store have the same methods, so only the caller tells them apart. */
-  noteKoaCaller(): void {
+  get #isOfKoa(): boolean {
     const store = this.#store;
+    if (!this.#hasKoaCalled() || "createSession" in store) return false;
     const takesCallbacks = store.get.length === 2 && store.destroy.length === 2;
-    this.#isOfKoa = !("createSession" in store) && !takesCallbacks;
+    return !takesCallbacks;
   }
 
   async get(sid: string): Promise<OldSession | undefined> {

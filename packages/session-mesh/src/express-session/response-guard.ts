@@ -41,19 +41,6 @@ export function guardResponse(
   }
 }
 
-/** The same for express-openid-connect, which itself waits for its save. */
-export async function guardWrapped(
-  answeredRequest: () => GuardedRequest | undefined,
-  save: () => void | Promise<void>,
-): Promise<void> {
-  try {
-    await save();
-  } catch (error) {
-    refuseResponse(answeredRequest() ?? {}, error);
-    throw error;
-  }
-}
-
 /**
  * Runs `touch` once the response's saves have ended. After a `save()` that the application does not
  * wait for, express-session ends the response as soon as the session is touched.

@@ -171,7 +171,7 @@ export function expiryOf(cookie: unknown): Millis | undefined {
   return timeOf((cookie as { expires?: unknown } | null)?.expires);
 }
 
-/** Whether the cookie had expired when it was handed over: its session is over. */
+/** Whether the cookie had expired when it was saved: its session is over. */
 export function isPast(cookie: unknown, lifeMs: Millis | null): boolean {
   if (lifeMs !== null && lifeMs <= 0) return true;
   if (typeof (cookie as { toJSON?: unknown } | null)?.toJSON === "function") return false;

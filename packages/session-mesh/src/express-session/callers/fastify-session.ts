@@ -1,0 +1,16 @@
+import { hasGeneration } from "../generations.js";
+import { Caller } from "./caller.js";
+
+export function isOfFastify(data: object): boolean {
+  return "sessionId" in data && !Object.hasOwn(data, "sessionId");
+}
+
+/** The plugin `@fastify/session`. Only it calls the store's `compareAndSet`. */
+export class FastifyCaller extends Caller {
+  override readonly savesOnlySessions: boolean = true;
+
+  /** With generations, it reuses ids. */
+  override hasGenerated(data: object): boolean {
+    return !hasGeneration(data);
+  }
+}
