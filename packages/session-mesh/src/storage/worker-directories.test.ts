@@ -9,7 +9,7 @@ import { lockWorkerDirectory } from "./worker-directories.js";
 
 test.each([
   ["ends when it is asked for its name", 2, ""],
-  ["runs and gives no name, as 0.19 does", Infinity, "worker-0"],
+  ["runs and gives no name", Infinity, "worker-0"],
 ])("if the newest store's holder %s, a worker takes the right one", async (_, lastCall, taken) => {
   const root = tempFolder();
   writeFileSync(join(root, STORE_NAME), "");

@@ -55,7 +55,7 @@ export function lockWorkerDirectory(root: string, app: string): Promise<LockedDi
       const holder = await holderOf(directory);
       if (holder === app) continue;
       if (holder !== "") break;
-      // A holder of 0.19 gives no name, but neither does one that has just ended.
+      // A busy holder gives no name in time, but neither does one that has just ended.
       const unlockFreed = await tryLock(directory, app);
       if (unlockFreed) return { directory, unlock: unlockFreed };
     }

@@ -1,6 +1,7 @@
 /**
  * `peersFile`: the nodes that this one has met, as seeds for its next start. Storage forgets a member
  * that has left or is gone, so without it two nodes could lose each other once their seed is lost.
+ * The list of machines cannot replace it, because that leaves out running pods and workers.
  */
 import { readFileSync } from "node:fs";
 import { rename, writeFile } from "node:fs/promises";
@@ -56,7 +57,7 @@ export function isSameAddress(address: string, seed: string): boolean {
 export function addressesToCheck(config: Config, log: (line: string) => void): string[] {
   const listed = machinesFileOf(config, log)?.stored ?? [];
   const machines = listed.filter(({ isMachine, node }) => isMachine && node !== config.node);
-  // Before the first start of this version, there is no list.
+  // Without a readable list, the remembered addresses stand in for it.
   const known =
     listed.length > 0
       ? machines.map(({ address }) => address)
