@@ -407,7 +407,7 @@ describe("P7: the last pod", () => {
     return mesh;
   }
 
-  test.each([1, 2])("hands over to a later successor, when %i stop at once", async (count) => {
+  test.each([1, 2])("drains to a later successor, when %i stop at once", async (count) => {
     const meshes = [await holder()];
     if (count > 1) meshes.push(await node("b", [meshes[0]!.address]));
     await untilLinked(...meshes);

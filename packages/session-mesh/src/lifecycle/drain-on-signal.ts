@@ -23,7 +23,7 @@ import { requireOptions } from "../values/required.js";
 import { type AnyServer, ServerCloser } from "../servers/server-closer.js";
 import { FrameworkServers } from "../servers/framework-servers.js";
 import { OtherListeners, ours } from "../servers/other-listeners.js";
-import { awaitSuccessor } from "../node/worker-handover.js";
+import { awaitSuccessor } from "../node/worker-replacement.js";
 import { logLine, STOP_REMEDIES } from "../messages/log-lines.js";
 import { flagFrom } from "../settings/environment.js";
 import { isInKubernetes } from "../values/own-name.js";
@@ -97,7 +97,7 @@ export function defaultReadinessDelayMs(deadlineMs: Millis = DEADLINE_MS): Milli
 const MESH_SHARE = 0.2;
 
 /**
- * How long the signal's other listeners get after the handover, if they have no visible work left.
+ * How long the signal's other listeners get after the drain, if they have no visible work left.
  */
 const LISTENERS_GRACE_MS: Millis = 2_000;
 
@@ -240,7 +240,7 @@ async function leave(
   await serveRequests(mesh, isAppDelaying, () => Math.max(0, forRequestsMs() - LAST_REQUESTS_MS));
   await Promise.all([closer.close(forRequestsMs()), within(forRequestsMs(), hooks)]);
   if (others.isWorking) await serveWork(mesh, others, forRequestsMs());
-  await successor?.awaitHandover(leftMs);
+  await successor?.drainUntilCopied(leftMs);
   const { isSafe, line } = verdictOn(await mesh.close({ deadlineMs: leftMs() }), isAwaited);
   if (line !== undefined) say(line);
   const isFinished = await others.awaitWork(LISTENERS_GRACE_MS, leftMs());
@@ -248,7 +248,7 @@ async function leave(
   return isSafe ? others.exitCode : 1;
 }
 
-/** Hands the sessions over at once, because the requests may outlast the supervisor's patience. */
+/** Drains at once, because the requests may outlast the supervisor's patience. */
 async function serveRequests(
   mesh: Mesh,
   mayRun: () => boolean,

@@ -39,7 +39,7 @@ export class Successor {
   }
 
   /** Nodes that stop together take each other for live until they drain. */
-  async awaitHandover(leftMs: () => Millis): Promise<void> {
+  async drainUntilCopied(leftMs: () => Millis): Promise<void> {
     while (leftMs() > 0) {
       // `close` drains again, and reports a failure.
       const outcome = await this.#mesh.drain({ deadlineMs: leftMs() }).catch(() => undefined);

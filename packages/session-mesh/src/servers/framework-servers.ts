@@ -11,7 +11,7 @@ const CHANNEL = "http.server.request.start";
 
 const OURS = Symbol.for("session-mesh.server");
 
-/** Marks a server of this package, which must stay open during the handover. */
+/** Marks a server of this package, which must stay open during the drain. */
 export function ownServer<T extends object>(server: T): T {
   return Object.assign(server, { [OURS]: true });
 }

@@ -1,7 +1,7 @@
 /**
  * The signal listeners of the framework and of the app. Next, SvelteKit and NestJS close their
  * server as soon as they hear a signal, and most then end the process. So they hear it only after
- * the readiness delay, and their end of the process waits for the handover.
+ * the readiness delay, and their end of the process waits for the drain.
  */
 import type { Millis } from "@session-mesh/core";
 import { StartedWork } from "./started-work.js";
