@@ -42,6 +42,13 @@ export const OVERLAPS_MUTANTS: readonly Mutant[] = [
     tests: ["test/quick/session-mesh/merging/outdated.test.ts"],
   },
   {
+    name: "M18: a count undoes a logout on a node of the previous release",
+    file: CROSSINGS,
+    find: "isCountInGroupedObject(write, mine.rules) &&",
+    replace: "false &&",
+    tests: ["test/systems/compat/versions/counts.test.ts"],
+  },
+  {
     name: "M17: a repair restores the user, but not the login that `ofUser` lists",
     file: CROSSINGS,
     find: "hasUser ? new Map([[USER, login]]) : undefined",
