@@ -1,3 +1,4 @@
+/** How express-session calls its store. */
 import type { Session } from "express-session";
 import { Caller } from "./caller.js";
 
@@ -7,7 +8,7 @@ export function isOfExpressSession(data: object, sid: string): boolean {
   return typeof save === "function" && typeof req === "object" && id === sid;
 }
 
-/** express-session. Only it calls the store's `generate`, `regenerate` and `createSession`. */
+/** Only this library calls the store's `generate`, `regenerate` and `createSession`. */
 export class ExpressSessionCaller extends Caller {
   override readonly savesOnlySessions: boolean = true;
   override readonly generatesUnread: boolean = true;

@@ -1,3 +1,4 @@
+/** How `@fastify/session` calls its store. */
 import { hasGeneration } from "../generations.js";
 import { Caller } from "./caller.js";
 
@@ -5,7 +6,7 @@ export function isOfFastify(data: object): boolean {
   return "sessionId" in data && !Object.hasOwn(data, "sessionId");
 }
 
-/** The plugin `@fastify/session`. Only it calls the store's `compareAndSet`. */
+/** Only this library calls the store's `compareAndSet`. */
 export class FastifyCaller extends Caller {
   override readonly savesOnlySessions: boolean = true;
 

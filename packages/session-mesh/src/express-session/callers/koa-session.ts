@@ -1,3 +1,4 @@
+/** How koa-session calls its store. */
 import { Footprint } from "@session-mesh/core";
 import type { SessionHandle } from "../../sessions/session-handle.js";
 import { mergesAttributes } from "../../sessions/together.js";

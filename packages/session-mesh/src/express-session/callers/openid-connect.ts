@@ -1,10 +1,11 @@
+/** How express-openid-connect calls its store. */
 import type { OpenResponses } from "../open-responses.js";
 import type { WrappedSession } from "../read-marks.js";
 import type { Reads } from "../reads.js";
 import { refuseResponse } from "../response-guard.js";
 import { Caller, type Save } from "./caller.js";
 
-/** express-openid-connect, which saves a {@link WrappedSession}. */
+/** It saves a {@link WrappedSession}. */
 export class OpenIdCaller extends Caller {
   readonly #responses: OpenResponses;
 
