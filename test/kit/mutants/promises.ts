@@ -12,8 +12,8 @@ export const PROMISE_MUTANTS: readonly Mutant[] = [
   {
     name: "P3: regenerate forgets the writes that are under way",
     file: "packages/session-mesh/src/request/running-request.ts",
-    find: "this.#isStale = false;",
-    replace: "this.#isStale = false; this.#pending = undefined;",
+    find: "return ended;",
+    replace: "if (regenerated) this.#pending = undefined; return ended;",
     tests: ["packages/session-mesh/src/request/request-session.test.ts"],
   },
   {
