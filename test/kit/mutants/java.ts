@@ -114,7 +114,7 @@ export const JAVA_MUTANTS: readonly Mutant[] = [
   {
     name: "a logout under a closed id ends nothing",
     file: `${MAIN}/session/MeshSession.java`,
-    find: "closed.logOut(true);",
+    find: "original.logOut(true);",
     replace: "return;",
     tests: [`${EMBEDDED}/ClosingIdTest.java`],
   },

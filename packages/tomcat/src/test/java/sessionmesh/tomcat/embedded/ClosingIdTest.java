@@ -192,6 +192,23 @@ class ClosingIdTest {
   }
 
   @Test
+  void knownUsersSessionIsNotCopied() throws Exception {
+    start(manager -> manager.setUserAttribute("user"));
+    overlap("read", "add rotate");
+    assertEquals(EMPTY, strangerSees(one));
+  }
+
+  @Test
+  void guestsPageThatClearsTheUserEndsNoWaitingLogin() throws Exception {
+    start(manager -> manager.setUserAttribute("user"));
+    serve(one, user, "removeUser");
+    overlap("read", "set rotate");
+    assertEquals("ok", serve(one, old, "logout removeUser"));
+    finish();
+    assertEquals("[click] bob yes", two.serve(user, LOOK).toString());
+  }
+
+  @Test
   void copyOfTheSavedStateDoesNotOutliveALogoutOnAnotherTomcat() throws Exception {
     start(manager -> {});
     overlap("read", "set rotate");

@@ -86,14 +86,15 @@ final class ClosingId {
   }
 
   /**
-   * Whether the saved state is whole, has no used token, and will stay without the login. Another
-   * running request may save an object into which the login was written.
+   * Whether the saved state will stay without the login, and may be copied. Another running request
+   * may save an object into which the login was written. A copy would have a removed token, lack a
+   * local attribute, and keep a user after a logout.
    */
   private boolean isSavedStateSafe() {
     SessionContent content = session.content;
     if (session.isInUseByOthers() || content.hasPending() || content.hasSavedValueInUse())
       return false;
-    return !content.hasRemovals() && !content.hasLocal();
+    return !content.hasRemovals() && !content.hasLocal() && !session.user.isIndexed();
   }
 
   /** Call it when the request has ended the id, or has failed to. */
