@@ -21,7 +21,7 @@ async function start(ttlMs = 1_800_000) {
   socket.on("data", (chunk) => (heard += String(chunk)));
   const port = socket.localPort as number;
   const watch = async (): Promise<string> => {
-    socket.write(`MESH.WATCH ${port}\r\n`);
+    socket.write(`MESH.WATCH ${port} LONG\r\n`);
     await vi.waitUntil(() => heard.includes("*"), { interval: 1, timeout: 10_000 });
     const text = heard;
     heard = "";
@@ -47,9 +47,9 @@ describe.runIf(process.platform === "linux")("a lease", () => {
     async (command) => {
       for (const side of ["here", "there"] as const) {
         const nodes = await start();
-        expect(await nodes.lease()).toBe(1_000);
+        expect(await nodes.lease()).toBeGreaterThan(1_000);
         await nodes[side](command);
-        expect(await nodes.watch()).toBe("+CHANGED\r\n*1\r\n:7\r\n");
+        expect(await nodes.watch()).toBe("+CHANGED\r\n*2\r\n:1000\r\n:7\r\n");
       }
     },
   );
@@ -67,10 +67,10 @@ describe.runIf(process.platform === "linux")("a lease", () => {
   test("is renewed by its holder's write without a signal", async () => {
     const { lease, watch, version } = await start();
     await lease();
-    expect(await lease(`MESH.SAVE s 1800000 update VERSION ${version} SET 1 a 2`, "8 7")).toBe(
-      1_000,
-    );
-    expect(await watch()).toBe("*0\r\n");
+    expect(
+      await lease(`MESH.SAVE s 1800000 update VERSION ${version} SET 1 a 2`, "8 7"),
+    ).toBeGreaterThan(1_000);
+    expect(await watch()).toBe("*1\r\n:1000\r\n");
   });
 
   test("is refused for an old version, a missing session and unchecked tokens", async () => {
@@ -78,14 +78,14 @@ describe.runIf(process.platform === "linux")("a lease", () => {
     expect(await lease("MESH.SAVE s 1800000 update VERSION 1.1 SET 1 a 2")).toBe(0);
     expect(await lease("MESH.LOAD missing")).toBe(0);
     expect(await lease("MESH.LOAD s TOKENS 1 mesh-token-more=1")).toBe(0);
-    expect(await lease()).toBe(1_000);
+    expect(await lease()).toBeGreaterThan(1_000);
   });
 
   test("ends when its holder asks for another without giving it up", async () => {
     const { lease, watch } = await start();
     await lease();
-    expect(await lease("MESH.LOAD s", "8 0")).toBe(1_000);
-    expect(await watch()).toBe("+CHANGED\r\n*1\r\n:7\r\n");
+    expect(await lease("MESH.LOAD s", "8 0")).toBeGreaterThan(1_000);
+    expect(await watch()).toBe("+CHANGED\r\n*2\r\n:1000\r\n:7\r\n");
   });
 
   test("P4: does not outlast the step in which the idle time is renewed", async () => {
@@ -98,14 +98,19 @@ describe.runIf(process.platform === "linux")("a lease", () => {
     await lease();
     network.cut(["memory://a"]);
     await vi.waitUntil(() => near.mesh.records.isAnyoneMissing, 10_000);
-    expect(await watch()).toBe("+CHANGED\r\n*1\r\n:7\r\n");
+    expect(await watch()).toBe("+CHANGED\r\n*2\r\n:1000\r\n:7\r\n");
     await here("HSET s a 2");
     expect(await lease()).toBe(0);
   });
 
+  test("is not available to a module that would not report its uses", async () => {
+    const { here } = await start();
+    await expect(here("MESH.WATCH 1")).rejects.toThrow("send MESH.WATCH port LONG");
+  });
+
   test("is not available through a proxy", async () => {
     const { here } = await start();
-    await expect(here("MESH.WATCH 1")).rejects.toThrow("direct loopback connection");
+    await expect(here("MESH.WATCH 1 LONG")).rejects.toThrow("direct loopback connection");
     expect((await here("MESH.LOAD s LEASE 1 7 0"))[7]).toBe(0);
   });
 });

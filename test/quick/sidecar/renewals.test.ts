@@ -23,7 +23,7 @@ async function start(nodes = 2, options: Pick<MeshOptions, "storage"> = {}) {
     );
     const connection = startRedis(keyspace)();
     const call = async (line: string) => (await connection(line.split(" ")))[0] as unknown[];
-    const ended = (port = 1) => keyspace.sessions.leases.watch(-port, port, () => {}, "long");
+    const ended = (port = 1) => keyspace.sessions.leases.watch(-port, port, () => {});
     /** The time left to the node's only session. */
     const leftMs = (): number => {
       const copy = mesh.records.get(mesh.records.held()[0]!, "envelope");

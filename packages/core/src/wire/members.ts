@@ -1,6 +1,6 @@
 /** Encodes and decodes members and the cluster's history, for messages and the disk. */
 import type { MemberState } from "../events.js";
-import type { ClusterHistory, MemberInfo, UpgradeFields } from "../messages.js";
+import type { ClusterHistory, MemberInfo } from "../messages.js";
 import {
   Malformed,
   readArray,
@@ -15,10 +15,6 @@ import {
 
 /** The order in which member states are numbered on the wire. */
 const MEMBER_STATES: readonly MemberState[] = ["alive", "suspect", "down", "left", "gone"];
-
-export function upgradeToWire({ sinceMs, foundedAtMs, hasSeenOld, isFinal }: UpgradeFields): Wire {
-  return [sinceMs, foundedAtMs, hasSeenOld, isFinal];
-}
 
 export function historyToWire(history: ClusterHistory): Wire {
   const { horizonMs, deletionHorizonMs, beganAtMs, contacts, vanished } = history;
@@ -37,16 +33,6 @@ export function memberToWire(member: MemberInfo): Wire {
   const state = MEMBER_STATES.indexOf(member.state);
   const { node, incarnation, draining, writer, address } = member;
   return [node, incarnation, state, draining, writer, address];
-}
-
-export function readUpgrade(value: unknown): UpgradeFields {
-  const w = readArray(value, "upgrade");
-  return {
-    sinceMs: readTime(w[0], "sinceMs"),
-    foundedAtMs: readTime(w[1], "foundedAtMs"),
-    hasSeenOld: w[2] === true,
-    isFinal: w[3] === true,
-  };
 }
 
 export function readHistory(value: unknown): ClusterHistory {

@@ -33,7 +33,7 @@ function start() {
     records: { get: () => copy, changes: { listen: (each: typeof report) => (report = each) } },
   } as unknown as Mesh);
   const signalled: number[] = [];
-  const ended = (port: number) => leases.watch(port, port, () => signalled.push(port), "long");
+  const ended = (port: number) => leases.watch(port, port, () => signalled.push(port));
   for (const port of [1, 2]) ended(port);
   const change = (session: string | undefined, to: object = { status: "destroyed" }): void => {
     copy = to;
@@ -156,14 +156,10 @@ test("a server that never fetches its ended leases gets no more", () => {
   expect(grant(1, 0)).toBeGreaterThan(0);
 });
 
-test.each([
-  { term: "long", isGranted: true },
-  { term: "short", isGranted: false },
-] as const)("P4: a $term lease may outlast a renewal that is due: $isGranted", (row) => {
-  const { leases, grant } = start();
-  leases.watch(3, 3, () => {}, row.term);
+test("P4: a lease may outlast a renewal that is due", () => {
+  const { grant } = start();
   const due = { ...keyOf("s"), copy: { ...COPY, exactEndMs: IDLE_MS } } as unknown as KeySession;
-  expect(grant(3, 7, due) > 0).toBe(row.isGranted);
+  expect(grant(1, 7, due)).toBeGreaterThan(0);
 });
 
 test("a session without an expiry time keeps its lease through a renewal", () => {
@@ -173,8 +169,6 @@ test("a session without an expiry time keeps its lease through a renewal", () =>
   expect(ended(1)).toEqual([]);
 });
 
-test("P3: a short lease lasts half of the time that peers wait for this sidecar", () => {
-  const { leases, grant } = start();
-  leases.watch(3, 3, () => {}, "short");
-  expect(grant(3, 7)).toBe(50);
+test("P3: a server trusts its sidecar for half of the time that peers wait for it", () => {
+  expect(start().leases.trustMs).toBe(50);
 });

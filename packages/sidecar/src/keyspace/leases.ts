@@ -36,12 +36,8 @@ export interface LeaseRequest {
   readonly previous: number;
 }
 
-/** Long leases are for servers that observe `trustMs`, and report their uses with MESH.USED. */
-type Term = "short" | "long";
-
 interface Watcher {
   readonly clientId: number;
-  readonly term: Term;
   /** Notifies the app server. Undefined after one notification, until the next MESH.WATCH. */
   signal: (() => void) | undefined;
   readonly leases: Map<SessionId, Lease>;
@@ -95,19 +91,8 @@ export class Leases {
   }
 
   /** Returns the leases that ended since the last call. Undefined if the port is another client's. */
-  watch(
-    clientId: number,
-    port: number,
-    signal: () => void,
-    term: Term = "short",
-  ): number[] | undefined {
-    const watcher = this.#watchers.get(port) ?? {
-      clientId,
-      term,
-      signal,
-      leases: new Map(),
-      ended: [],
-    };
+  watch(clientId: number, port: number, signal: () => void): number[] | undefined {
+    const watcher = this.#watchers.get(port) ?? { clientId, signal, leases: new Map(), ended: [] };
     if (watcher.clientId !== clientId) return undefined;
     this.#watchers.set(port, watcher);
     watcher.signal = signal;
@@ -134,7 +119,7 @@ export class Leases {
     const watcher = this.#watchers.get(port);
     const { copy, session, validity } = key;
     if (!watcher || !copy || !validity) return 0;
-    const durationMs = this.#durationMs(watcher, key);
+    const durationMs = this.#durationMs(key);
     if (durationMs === 0 || !this.#hasSpace(watcher, session)) return 0;
     const untilMs = performance.now() + durationMs;
     const lease = { number, session, version: copy.contentVersion, endMs: endOf(copy), untilMs };
@@ -150,19 +135,18 @@ export class Leases {
     const watcher = this.#watchers.get(port);
     const lease = watcher?.leases.get(key.session);
     if (!watcher || !key.copy || !isRunning(lease) || lease.number !== number) return 0;
-    const durationMs = this.#durationMs(watcher, key);
+    const durationMs = this.#durationMs(key);
     lease.endMs = endOf(key.copy);
     lease.untilMs = Math.max(lease.untilMs, performance.now() + durationMs);
     return durationMs;
   }
 
   /** A lease lasts until a use would have to renew the session at once (P4). */
-  #durationMs({ term }: Watcher, { copy, validity, nowMs }: KeySession): Millis {
+  #durationMs({ copy, validity, nowMs }: KeySession): Millis {
     if (!copy || !validity) return 0;
-    const slackMs = term === "long" ? renewalSlackMs(copy.idleMs) : 0;
-    const untilMs = Math.min(validity.untilMs, endOf(copy) - copy.idleMs + slackMs);
-    const longestMs = term === "long" ? LEASE_MS_MAX : this.trustMs;
-    return Math.max(0, Math.floor(Math.min(untilMs - nowMs, longestMs)));
+    const renewalDueMs = endOf(copy) - copy.idleMs + renewalSlackMs(copy.idleMs);
+    const untilMs = Math.min(validity.untilMs, renewalDueMs);
+    return Math.max(0, Math.floor(Math.min(untilMs - nowMs, LEASE_MS_MAX)));
   }
 
   #hasSpace(watcher: Watcher, session: SessionId): boolean {

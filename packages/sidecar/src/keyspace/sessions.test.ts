@@ -22,7 +22,7 @@ function sidecarOn(mesh: Mesh, { clock }: TestCluster, options: KeyspaceOptions 
   const now = () => clock.now();
   const keyspace = new Keyspace(mesh, options, { wallMs: now, elapsedMs: now });
   const { sessions } = keyspace;
-  const endedLeases = () => sessions.leases.watch(1, LEASE.port, () => {}, "long");
+  const endedLeases = () => sessions.leases.watch(1, LEASE.port, () => {});
   endedLeases();
   const usual = { lease: undefined, versionCookies: NO_COOKIES, version: "" };
   return {

@@ -33,6 +33,7 @@ function messageOf({ message }: Vector): Message {
   const revive = (name: string, value: unknown): unknown => {
     if (typeof value !== "object" || value === null) return value;
     if ("hex" in value) return bytesOf(String(value.hex));
+    if (name === "upgrade") return Object.values(value);
     return name === "named" ? new Map(Object.entries(value)) : value;
   };
   // Released vectors never change, so they keep the former name of this field.
@@ -42,7 +43,9 @@ function messageOf({ message }: Vector): Message {
 
 describe("each vector", () => {
   test.each(vectors)("$name decodes to its message", (vector) => {
-    expect(decodeFrame(bytesOf(vector.frame))).toEqual(messageOf(vector));
+    // A hello's `upgrade` is sent, and not read.
+    const message = { ...messageOf(vector), upgrade: undefined };
+    expect(decodeFrame(bytesOf(vector.frame))).toEqual(message);
   });
 
   test.each(vectors.filter(({ isNewer, isOlder }) => !isNewer && !isOlder))(

@@ -49,12 +49,7 @@ function loaderOn(keyspace: Keyspace, send: Send, port: number) {
   return async (id: string, versionCookies: string[]): Promise<Loaded> => {
     if (isSignalled) {
       isSignalled = false;
-      const ended = keyspace.sessions.leases.watch(
-        watcher,
-        port,
-        () => (isSignalled = true),
-        "long",
-      );
+      const ended = keyspace.sessions.leases.watch(watcher, port, () => (isSignalled = true));
       for (const lease of ended ?? []) endedLeases.add(lease);
     }
     const nowMs = performance.now();

@@ -226,13 +226,14 @@ export class Round {
     const sums = this.#parts.sessions.table.currentSums();
     const differing = sums.differing(message.sums);
     this.#parts.retention.recordComparison(this.peer, differing);
-    // A second `partitions` reply means that the peer's version does not support IBLT cells.
-    const hasCells = this.#sums === undefined;
+    // A second `partitions` reply means that the cells have named no session, as when a push came
+    // in between. Asking for cells again could go on for as long as the nodes write.
+    const isFirstReply = this.#sums === undefined;
     this.#sums = { differing, sizes: message.sizes };
     const cells = cellsForPartitions(differing.length);
     const listedCount = (sums.count * differing.length) / PARTITION_COUNT;
     const mayFitCells = this.#missingCount(differing) < CELLS_MAX;
-    if (hasCells && mayFitCells && areCellsShorter(cells, listedCount))
+    if (isFirstReply && mayFitCells && areCellsShorter(cells, listedCount))
       this.#requestComparison(cells);
     else this.#repairPartitions(differing);
   }

@@ -10,8 +10,8 @@
  *     → [acks, degraded]
  *   MESH.CHANGES cursor
  *     → [cursor, [version, ...]]
- *   MESH.WATCH port [LONG]
- *     → [number, ...], with LONG [trustMs, number, ...], and later +CHANGED
+ *   MESH.WATCH port LONG
+ *     → [trustMs, number, ...], and later +CHANGED
  *   MESH.USED port key number ageMs [key number ageMs ...]
  *     → [leaseMs, ...]
  *   MESH.IDKEY
@@ -261,14 +261,13 @@ export const meshCommands: readonly Command[] = [
 
 function watch(args: readonly Buffer[], connection: Connection): Reply {
   const port = parseNatural(args[1]);
-  const isLong = args[2]?.toString("latin1").toUpperCase() === "LONG";
-  if (port === undefined || args.length > (isLong ? 3 : 2)) return SYNTAX_ERROR;
+  if (port === undefined || args.length > 3) return SYNTAX_ERROR;
+  if (args[2]?.toString("latin1").toUpperCase() !== "LONG")
+    return error("ERR send MESH.WATCH port LONG, and report the uses of leases with MESH.USED");
   const { leases } = connection.keyspace.sessions;
   const signal = (): void => connection.push("CHANGED");
-  const ended =
-    connection.isDirectFrom(port) &&
-    leases.watch(connection.clientId, port, signal, isLong ? "long" : "short");
-  if (ended) return array((isLong ? [leases.trustMs, ...ended] : ended).map(integer));
+  const ended = connection.isDirectFrom(port) && leases.watch(connection.clientId, port, signal);
+  if (ended) return array([leases.trustMs, ...ended].map(integer));
   return error("ERR leases need a direct loopback connection on Linux; load without LEASE");
 }
 
