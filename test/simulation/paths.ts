@@ -33,7 +33,7 @@ export const SOMETIMES: Readonly<Record<string, string>> = {
   "a user who stays away for longer than his session lives": "workload.absences",
   "a user logged out everywhere": "workload.revokes",
   "a session that a limit refused": "workload.full",
-  "a response that waited for all, having too many version cookies": "workload.handoversWaited",
+  "a response that waited for all, having too many version cookies": "workload.cookieWaits",
   "a version cookie waited for, and fresh": "event.token-waited outcome=fresh",
   "a version cookie waited for, and stale": "event.token-waited outcome=stale",
   // Links and members.

@@ -12,7 +12,7 @@ function restarted(): TestNode {
   former.replica.destroy(sessionId(2));
   former.pass(0);
   const disk = new Map<string, StoredRecord>();
-  for (let batch; (batch = former.batches.shift()); former.replica.persisted()) {
+  for (let batch; (batch = former.batches.shift()); former.replica.onPersisted()) {
     for (const record of batch.puts) disk.set(record.session, record);
   }
   const records = [...disk.keys()].toSorted().map((name) => disk.get(name)!);

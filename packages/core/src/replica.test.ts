@@ -116,7 +116,7 @@ describe("a link that is lost", () => {
     b.write(1);
     settle([a, b]);
     a.lose("b");
-    while (a.batches.shift()) a.replica.persisted();
+    while (a.batches.shift()) a.replica.onPersisted();
     a.open("b");
     a.hello("b");
     expect(a.take("b", "resume")).toMatchObject([{ haveSeq: 0 }]);

@@ -3,7 +3,7 @@ import type { Millis, Prng } from "@session-mesh/core";
 import { AckChecker } from "./checks/acknowledgements.js";
 import { Bounds, Deadlines } from "./checks/bounds.js";
 import { Copies } from "./checks/convergence.js";
-import { ReadinessChecker, HandoverChecker } from "./checks/deploys.js";
+import { ReadinessChecker, TransferChecker } from "./checks/deploys.js";
 import { checkDisks } from "./checks/disks.js";
 import { DurabilityChecker } from "./checks/durability.js";
 import { ExistenceChecker } from "./checks/existence.js";
@@ -42,7 +42,7 @@ export class CheckedWorkload {
   readonly #bounds: Bounds;
   readonly #deadlines: Deadlines;
   readonly #copies: Copies;
-  readonly #handovers: HandoverChecker;
+  readonly #transfers: TransferChecker;
   readonly #readiness: ReadinessChecker;
   readonly #traffic: Traffic;
   readonly #random: Prng;
@@ -67,7 +67,7 @@ export class CheckedWorkload {
     this.#bounds = new Bounds(simulator, cluster);
     this.#deadlines = new Deadlines(simulator, cluster);
     this.#copies = new Copies(simulator, cluster);
-    this.#handovers = new HandoverChecker(simulator, cluster, ledger.excuses);
+    this.#transfers = new TransferChecker(simulator, cluster, ledger.excuses);
     this.#readiness = new ReadinessChecker(simulator, { cluster, network, ledger, lifetimes });
     this.#traffic = new Traffic(simulator, cluster, ledger.excuses);
     const checks = {
@@ -172,7 +172,7 @@ export class CheckedWorkload {
       modelled: this.#laws.modelCount,
       copies: this.#copies.count,
       disks: this.#diskCount,
-      handovers: this.#handovers.count,
+      transfers: this.#transfers.count,
       readiness: this.#readiness.count,
       acks: this.#acks.count,
       repairs: this.#traffic.repairs,

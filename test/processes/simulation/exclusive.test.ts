@@ -95,8 +95,8 @@ test.each([
     "linked.confirmedVersion < this.#priorityVersion &&",
     "false &&",
   ],
-  ["a hand-over waits for no running decision", " && this.#running.size === 0", ""],
-  ["a hand-over waits for no change", "inbox[0].afterSeq", "0"],
+  ["a change of owner waits for no running decision", " && this.#running.size === 0", ""],
+  ["a change of owner waits for no change", "inbox[0].afterSeq", "0"],
 ])("the check fails if %s", async (name, find, replace) => {
   const edits = [{ file: "packages/core/src/key-owners.ts", find, replace }];
   using bundle = await bundleSimulation({ canary: { name, edits } });

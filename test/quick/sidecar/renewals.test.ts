@@ -85,7 +85,7 @@ describe.each(Object.entries(INTEGRATIONS))("a renewal through %s", (_name, crea
     expect((await renewed(STEP_MS - 1_900)).hasWaited).toBe(false);
   });
 
-  test("P7: is handed over by a drain", async () => {
+  test("P7: is passed on by a drain", async () => {
     const { near, far } = await renewed(10_000);
     await near.mesh.drain();
     expect(far.leftMs()).toBeGreaterThan(IDLE_MS);

@@ -80,12 +80,12 @@ test("a memcached client may have a request once it has used an item", async () 
   expect(server.mayHaveRequests("all")).toBe(true);
 });
 
-test("P7: after the handover, a request can still connect again and save", async () => {
+test("P7: after the drain, a request can still connect again and save", async () => {
   const [leaving, staying] = await openLinkedListeners();
   [leaving, staying].forEach(closedLater);
   await ask({ port: leaving.port }, "GET", "order");
   const stopped = stop(leaving, 2);
-  await until("it hands over", () => leaving.mesh.health().isDraining);
+  await until("it drains", () => leaving.mesh.health().isDraining);
   expect(await ask({ port: leaving.port }, "SET", "order", "paid", "NX")).toBe("+OK\r\n");
   expect(await ask({ port: staying.port }, "GET", "order")).toContain("paid");
   vi.spyOn(leaving.server, "mayHaveRequests").mockReturnValue(false);
@@ -97,7 +97,7 @@ test("without a delay, a stop waits only until its clients have left", async () 
   [leaving, staying].forEach(closedLater);
   const client = await connect(leaving, "GET order");
   const stopped = stop(leaving, 0);
-  await until("it hands over", () => leaving.mesh.health().isDraining);
+  await until("it drains", () => leaving.mesh.health().isDraining);
   client.send("SET order paid\r\nQUIT\r\n");
   expect(await stopped).toBe(0);
   expect(leaving.server.mayHaveRequests("all")).toBe(true);

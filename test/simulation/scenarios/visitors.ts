@@ -22,7 +22,7 @@ export const VISITORS: readonly Script[] = [
     name: "P9, P7: the only seed is deployed, and its users stay logged in",
     play: (begin) => {
       const mesh = begin({ nodes: 3, seeding: "first" }).write("n2", "ada", { user: "ada" });
-      mesh.settle().that("it hands over all", mesh.stop("n1")[0]?.confirmed === true);
+      mesh.settle().that("its drain is confirmed", mesh.stop("n1")[0]?.confirmed === true);
       mesh.run("2s").restart("n1");
       mesh.that("n1 finds ada at once", mesh.visit("n1", "ada", { back: 1 }) === "found");
       mesh.settle().expectEverywhere("ada", { user: "ada", back: 1 });

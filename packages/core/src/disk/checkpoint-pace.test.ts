@@ -55,7 +55,7 @@ class Machine {
       if (this.#running && this.node.nowMs >= this.#running.toMs) {
         const { batch, fromMs, toMs } = this.#running;
         this.#running = undefined;
-        if (this.isRefused(batch)) this.node.replica.persistFailed("full");
+        if (this.isRefused(batch)) this.node.replica.onPersistFailed("full");
         else this.#finish(batch, { count: batch.puts.length, fromMs, toMs });
       }
     }
@@ -96,7 +96,7 @@ class Machine {
     if (slice?.count) this.slices.push(slice);
     if (journal === "end") this.isEnded = true;
     else if (journal) this.journalBytes = journal.at + journal.bytes.length;
-    this.node.replica.persisted();
+    this.node.replica.onPersisted();
   }
 }
 

@@ -76,7 +76,7 @@ class Bench {
       this.disk.set(nameOf(session), (item as StateItem).envelope.idleMs);
     }
     if (isWell) for (const session of batch.removals) this.disk.delete(nameOf(session));
-    if (isWell) this.#persister.persisted();
+    if (isWell) this.#persister.onPersisted();
     else this.#persister.failed("full");
     return true;
   }
@@ -243,7 +243,7 @@ test.each([
     const outcome = node.wait((ticket) => node.replica.store(ticket));
     for (let n = 1; !outcome(); n++) {
       if (n <= writes) node.write(n);
-      node.replica.persisted();
+      node.replica.onPersisted();
     }
     expect(outcome()).toEqual({ kind: "stored", isStored });
     expect(node.replica.status().storage.waiting === 0).toBe(isStored);
@@ -251,8 +251,8 @@ test.each([
 );
 
 test.each([
-  { disk: "has everything", end: "persisted", isStored: true },
-  { disk: "fails", end: "persistFailed", isStored: false },
+  { disk: "has everything", end: "onPersisted", isStored: true },
+  { disk: "fails", end: "onPersistFailed", isStored: false },
 ] as const)("P7: the last flush ends at once if the disk $disk", ({ end, isStored }) => {
   const node = new TestNode("a", { durability: "disk" });
   node.write(0);
@@ -266,6 +266,6 @@ test("P7: the last flush waits for all batches, although no request waits for th
   const node = new TestNode("a", { durability: "memory", limits: { persistBatchBytesMax: 1 } });
   for (const n of [0, 1, 2]) node.write(n);
   const outcome = node.wait((ticket) => node.replica.store(ticket));
-  while (!outcome()) node.replica.persisted();
+  while (!outcome()) node.replica.onPersisted();
   expect(node.replica.status().storage.waiting).toBe(0);
 });

@@ -24,7 +24,7 @@ function writesOf(...steps: ((node: TestNode) => unknown)[]) {
     for (node.pass(0); node.batches.length > 0; node.pass(0)) {
       const { journal } = node.batches.shift()!;
       if (typeof journal === "object") file.set(journal.bytes, journal.at);
-      node.replica.persisted();
+      node.replica.onPersisted();
     }
   }
   const { writes } = readJournal(file, KEY);

@@ -70,8 +70,8 @@ class Machine {
     this.note();
     for (const parts of ["records", "all"] as const) this.#check(this.disk.after(batch, parts));
     if (outcome !== "failed") this.disk = this.disk.after(batch, "all");
-    if (outcome === "stored") this.node.replica.persisted();
-    else this.node.replica.persistFailed("full");
+    if (outcome === "stored") this.node.replica.onPersisted();
+    else this.node.replica.onPersistFailed("full");
     return true;
   }
 
@@ -219,7 +219,7 @@ test("the journal stays near its limit while every batch has new changes", () =>
     node.pass(0);
     const { journal } = node.batches.shift()!;
     lengths.push(typeof journal === "object" ? journal.at : 0);
-    node.replica.persisted();
+    node.replica.onPersisted();
   }
   expect(Math.max(...lengths)).toBeGreaterThan(45_000);
   expect(Math.max(...lengths)).toBeLessThan(65_000);

@@ -144,13 +144,13 @@ describe("P1: a wait for acknowledgements", () => {
     node.hear("b", ACK);
     const waits = ([0, 1, "all"] as const).map((acks) => awaitAcks(node, 1, acks));
     expect(node.outcomes.size).toBe(0);
-    node.replica.persisted();
+    node.replica.onPersisted();
     for (const outcome of waits) expect(outcome()).toMatchObject({ degraded: false });
   });
 
   test("P10: still waits for the disk after a peer was late", () => {
     const node = pushedTo(["b"], { durability: "disk" });
-    node.replica.persisted();
+    node.replica.onPersisted();
     awaitAcks(node, 1, 1);
     node.pass(100);
     expect(awaitAcks(node, node.write(2), 0)()).toBeUndefined();
@@ -172,7 +172,7 @@ describe("P1: a wait for acknowledgements", () => {
     node.pass(100);
     expect(outcome()).toMatchObject({ acks: 1, degraded: true });
     expect(awaitAcks(node, 1, 1)()).toMatchObject({ degraded: true });
-    node.replica.persisted();
+    node.replica.onPersisted();
     expect(awaitAcks(node, node.write(2), 0)()).toBeUndefined();
   });
 
@@ -227,9 +227,9 @@ describe("the receiver of pushes", () => {
     node.pass(2);
     push(3);
     expect(acks()).toEqual([]);
-    node.replica.persisted();
+    node.replica.onPersisted();
     expect(acks()).toEqual([2]);
-    node.replica.persisted();
+    node.replica.onPersisted();
     expect(acks()).toEqual([3]);
   });
 
@@ -239,7 +239,7 @@ describe("the receiver of pushes", () => {
     node.pass(3_000);
     expect(node.take("b", "integrated")).toEqual([{ type: "integrated", seq: 1 }]);
     expect(node.take("b", "heartbeat").at(-1)?.haveSeq).toBe(0);
-    node.replica.persisted();
+    node.replica.onPersisted();
     expect(acks()).toEqual([1]);
   });
 
@@ -247,7 +247,7 @@ describe("the receiver of pushes", () => {
     const { node, push, acks } = receiving({ durability: "disk" });
     push(1);
     node.pass(2);
-    node.meet("b").replica.persisted();
+    node.meet("b").replica.onPersisted();
     expect([node.take("b", "resume")[0]?.haveSeq, acks()]).toEqual([0, []]);
   });
 
@@ -302,12 +302,12 @@ describe("the receiver of pushes", () => {
     const { request, session } = node.take("b", "pull")[0]!;
     // The acknowledgement must not wait merely because the list of members is being written.
     node.pass(2);
-    node.replica.persisted();
+    node.replica.onPersisted();
     expect(node.replica.status().storage).toMatchObject({ waiting: 0 });
     node.hear("b", { type: "pulled", request, item: author.table.toItem(session) });
     node.pass(2);
     expect(acks()).toEqual([]);
-    node.replica.persisted();
+    node.replica.onPersisted();
     expect(acks()).toEqual([1]);
   });
 

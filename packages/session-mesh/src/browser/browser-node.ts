@@ -85,7 +85,7 @@ export class BrowserNode {
         closeLink: (link, reason) => this.#links.close(link, reason),
         dial: (address) => this.#links.dial(address),
         emit: (event) => emit(event),
-        persist: () => runtime.feed((replica) => replica.persisted()),
+        persist: () => runtime.feed((replica) => replica.onPersisted()),
         failed: (error) => {
           throw error;
         },

@@ -109,7 +109,7 @@ export class ProblemWatch {
   }
 
   hear(event: EventBody): void {
-    if (event.type === "persisted") this.#processMonitor.persisted(event.tookMs);
+    if (event.type === "persisted") this.#processMonitor.onPersisted(event.tookMs);
     if (event.type === "acks-settled" && event.degraded) this.degradedWrites += 1;
     if (event.type === "link-opened") {
       this.machines.linkOpened(event.peer);

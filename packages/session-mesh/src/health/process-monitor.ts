@@ -82,7 +82,7 @@ export class ProcessMonitor {
     this.#cancel?.();
   }
 
-  persisted(tookMs: Millis): void {
+  onPersisted(tookMs: Millis): void {
     this.#lastWriteMs = tookMs;
     if (tookMs < QUICK_WRITE_MS) this.#diskWaitMs = 0;
   }

@@ -232,7 +232,7 @@ export class RunningRequest {
     const { context, id, revisions } = current.baseline;
     const use = this.#host.avoidsVersionCookies ? "avoided" : "set";
     const shown = { unshared, revisions, lost: this.#lost };
-    const { cookies, afterWait } = this.#versionCookies.handOver(id, shown, use);
+    const { cookies, afterWait } = this.#versionCookies.plan(id, shown, use);
     const isLasting = unshared.isCut || use === "avoided";
     const lifeMs = isLasting ? this.adapter.mesh.limits.goneAfterMs : VERSION_COOKIE_LIFE_MS;
     const add = (versionCookie: VersionCookie): void => {

@@ -131,7 +131,7 @@ describe("revisions that fit into no cookie", () => {
     expect(saidBy(request().issue(ID, showing([OTHER, 3])).cookies)).toEqual([[OTHER, 3]]);
     expect(saidBy(request().issue(ID, cutOff([OWN, 5])).cookies)).toEqual([[OWN, 5]]);
     const shown = showing([OWN, 5]);
-    const { afterWait } = request().handOver(ID, shown, "set");
+    const { afterWait } = request().plan(ID, shown, "set");
     expect(afterWait?.({ degraded: false }, shown.unshared)).toEqual([]);
     expect(saidBy(afterWait?.({ degraded: true }, shown.unshared) ?? [])).toEqual([[OWN, 5]]);
   });

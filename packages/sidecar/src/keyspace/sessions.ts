@@ -356,7 +356,7 @@ export class ManagerSessions {
    */
   async #share(session: SessionId, shown: Shown, save: Save): Promise<readonly VersionCookie[]> {
     const use = save.isCookieless ? "none" : "set";
-    const { cookies, afterWait } = this.#versionCookies(save.versionCookies).handOver(
+    const { cookies, afterWait } = this.#versionCookies(save.versionCookies).plan(
       session,
       shown,
       use,

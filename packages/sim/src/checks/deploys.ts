@@ -25,7 +25,7 @@ const LIFE_MS_MIN: Millis = 4 * 3_600_000;
 /** What each other run held when a node started, or when its join began for the first time. */
 type Begun = ReadonlyMap<NodePort, ReadonlySet<SessionId>>;
 
-export class HandoverChecker {
+export class TransferChecker {
   readonly #simulator: Timeline;
   readonly #cluster: ClusterPort;
   readonly #excuses: Excuses;

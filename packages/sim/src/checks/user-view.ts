@@ -409,7 +409,7 @@ export class UserView {
   #mayBeLost({ server, sentAtMs, answeredAtMs, response }: Exchange): boolean {
     const { acks = 0, degraded = true } = response?.confirmed ?? {};
     if (server.endedAtMs === Infinity || (this.#terms.isDurable && !degraded)) return false;
-    // A real server finishes its requests before it hands over. A simulated one does not wait.
+    // A real server finishes its requests before it drains. A simulated one does not wait.
     const isLate = (server.drainedFromMs ?? Infinity) <= answeredAtMs;
     return this.#schedule.spells(this.#simulator.nowMs).some(({ fromMs, untilMs }) => {
       const ended = this.#schedule
@@ -417,9 +417,7 @@ export class UserView {
         .filter(({ endedAtMs }) => endedAtMs <= untilMs);
       const hasSpread = fromMs > answeredAtMs + SPREAD_MS;
       const holders = hasSpread ? this.#schedule.machines.length : acks + 1;
-      return (
-        ended.length >= holders && (isLate || !ended.every(({ hasHandedOver }) => hasHandedOver))
-      );
+      return ended.length >= holders && (isLate || !ended.every(({ hasDrained }) => hasDrained));
     });
   }
 

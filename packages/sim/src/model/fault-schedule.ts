@@ -19,8 +19,8 @@ export interface Process {
   readonly startedAtMs: Millis;
   drainedFromMs: Millis | undefined;
   endedAtMs: Millis;
-  /** It was told to stop while all others ran and could be reached, so it handed over (P7). */
-  hasHandedOver: boolean;
+  /** It was told to stop while all others ran and could be reached, so it drained (P7). */
+  hasDrained: boolean;
 }
 
 /** Which spells to look for. By default, all kinds on all machines. */
@@ -128,7 +128,7 @@ export class FaultSchedule {
       startedAtMs: atMs,
       drainedFromMs: undefined,
       endedAtMs: Infinity,
-      hasHandedOver: false,
+      hasDrained: false,
     });
   }
 
@@ -138,7 +138,7 @@ export class FaultSchedule {
     const isAlone = this.#processes.every(
       (each) => each.drainedFromMs !== undefined || each.endedAtMs < Infinity,
     );
-    ended.hasHandedOver = isOrderly && !isAlone && !this.hasFault(drainedFromMs - SETTLED_MS, atMs);
+    ended.hasDrained = isOrderly && !isAlone && !this.hasFault(drainedFromMs - SETTLED_MS, atMs);
     ended.endedAtMs = atMs;
     this.#end("pause", [machine], atMs);
     this.#begin("down", [machine], atMs);

@@ -169,7 +169,7 @@ export class Ledger {
   }
 
   /** A drain was confirmed: `peers` hold what `run` held, except its changes after `lastSeq`. */
-  handedOver(run: NodePort, peers: readonly NodePort[], lastSeq: number): void {
+  onDrained(run: NodePort, peers: readonly NodePort[], lastSeq: number): void {
     for (const record of this.#records.values()) {
       const all = [...record.writes.map((write) => write.holders), record.destroyHolders];
       for (const holders of all) {

@@ -188,13 +188,13 @@ export class Requests {
     const unshared = run.input((replica) => replica.unshared(session, revisions));
     const { simulator, counts } = this.#parts;
     const lifeMs = unshared.isCut ? run.config.limits.goneAfterMs : VERSION_COOKIE_LIFE_MS;
-    const issued = cookies.handOver(session, { unshared, revisions, lost }, "set");
+    const issued = cookies.plan(session, { unshared, revisions, lost }, "set");
     const shared = beyond(revisions, unshared.revisions);
     const members = this.#membersOf(run);
     const response = { revisions, wrote, shared, members, lost, lifeMs, cookies: issued.cookies };
     const { afterWait } = issued;
     if (!afterWait) return jar.take(response, simulator.nowMs);
-    counts.handoversWaited += 1;
+    counts.cookieWaits += 1;
     const { seq, writer } = unshared;
     const ticket = run.ticket((outcome) => {
       if (outcome.kind !== "acks") return;

@@ -131,7 +131,7 @@ export class Visitor {
     const unshared = unsharedNow();
     const lifeMs = unshared.isCut ? run.config.limits.goneAfterMs : VERSION_COOKIE_LIFE_MS;
     const response = { revisions, lifeMs, wrote: [], shared: [], members: [], lost: [] };
-    const issued = cookies.handOver(this.#session, { unshared, revisions, lost: [] }, "set");
+    const issued = cookies.plan(this.#session, { unshared, revisions, lost: [] }, "set");
     const { afterWait } = issued;
     if (!afterWait) return done({ ...response, cookies: issued.cookies });
     wait(

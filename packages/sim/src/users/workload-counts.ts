@@ -27,7 +27,7 @@ export interface WorkloadCounts {
   absences: number;
   revokes: number;
   /** Responses that waited for all peers, since their user had too many version cookies. */
-  handoversWaited: number;
+  cookieWaits: number;
 }
 
 /** All counts at zero. */
@@ -56,7 +56,7 @@ export function noCounts(): WorkloadCounts {
       boundaries: 0,
       absences: 0,
       revokes: 0,
-      handoversWaited: 0,
+      cookieWaits: 0,
     },
   };
 }

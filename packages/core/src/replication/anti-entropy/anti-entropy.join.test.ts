@@ -62,7 +62,7 @@ describe("P9: a join", () => {
     expect(done.at(-1)).toBe(PARTITION_COUNT);
   });
 
-  test("P3: brings tombstones, revives no destroyed session, and hands over what the node has", () => {
+  test("P3: brings tombstones, revives no destroyed session, and sends what the node has", () => {
     const { node, first, run } = joining("a", (own) => {
       own.replica.destroy(sessionId(5));
       own.write(COUNT);

@@ -311,10 +311,10 @@ export class Round {
     const mayHoldLastCopy = membership.roster.self.draining && retention.mayBeRenewedElsewhere;
     // Also send expired sessions while they are kept for a former member that may return, so that
     // their writes survive a rolling restart.
-    const isHandedOver =
+    const sendsExpired =
       mayHoldLastCopy || (this.isThorough && sessions.history.vanished.count > 0);
-    if (!isHandedOver) this.hasSkippedExpired = true;
-    const expiredByMs = isHandedOver ? 0 : retention.expiredByMs(openedAt);
+    if (!sendsExpired) this.hasSkippedExpired = true;
+    const expiredByMs = sendsExpired ? 0 : retention.expiredByMs(openedAt);
     return { partitions, openedAt, expiredByMs, unlisted: new Set() };
   }
 

@@ -58,7 +58,7 @@ const WAYS: readonly Way[] = [
 ];
 
 /** Passes locks from a to b while a link stalls, and returns what b is told and reads. */
-async function handOver(machines: StallingListeners, way: Way, link: string) {
+async function changeOwner(machines: StallingListeners, way: Way, link: string) {
   const { take = "SET lock# holder NX", write = "SET data# new", release } = way;
   const pairs = await Promise.all(
     Array.from({ length: KEY_COUNT }, async (_, n) => {
@@ -86,7 +86,7 @@ describe("while one link stalls", () => {
 
   test.each(WAYS)("a lock released by $name is free at once, and brings its data", async (way) => {
     for (const link of ["ab", "ac", "ba", "bc", "ca", "cb"]) {
-      const results = await handOver(machines, way, link);
+      const results = await changeOwner(machines, way, link);
       expect(results, link).toEqual(results.map(() => ({ isWon: true, data: "new" })));
     }
   });
