@@ -8,6 +8,7 @@ import type { Mutant } from "./mutant.js";
 import { OVERLAPS_MUTANTS } from "./overlaps.js";
 import { PROMISE_MUTANTS } from "./promises.js";
 import { SIDECAR_MUTANTS } from "./sidecar.js";
+import { TURNS_MUTANTS } from "./turns.js";
 
 export const MUTANTS: readonly Mutant[] = [
   ...PROMISE_MUTANTS,
@@ -18,4 +19,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...SIDECAR_MUTANTS,
   ...DEPLOY_MUTANTS,
   ...JAVA_MUTANTS,
+  ...TURNS_MUTANTS,
 ];
