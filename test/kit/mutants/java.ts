@@ -86,8 +86,8 @@ export const JAVA_MUTANTS: readonly Mutant[] = [
   {
     name: "listeners can hear the old id's copy begin",
     file: `${MAIN}/session/LocalSession.java`,
-    find: "isAnnounced.set(true);\n    bindings.markHandedOver();",
-    replace: "bindings.markHandedOver();",
+    find: "isAnnounced.set(true);\n    bindings.markDelegated();",
+    replace: "bindings.markDelegated();",
     tests: [`${EMBEDDED}/OldIdTest.java`],
   },
   {

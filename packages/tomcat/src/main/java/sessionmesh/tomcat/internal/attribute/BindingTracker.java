@@ -25,7 +25,7 @@ public final class BindingTracker {
   private final BiConsumer<String, Object> fireUnbound;
 
   /** Whether another copy of the session is now responsible for unbinding this copy's values. */
-  private volatile boolean isHandedOver;
+  private volatile boolean isDelegated;
 
   /**
    * Creates the tracker of one session.
@@ -63,7 +63,7 @@ public final class BindingTracker {
     // If another Tomcat has removed the attribute, `before` is null. Another request may still have
     // bound a value here that is not saved yet, and then that value must be unbound.
     if (previouslyBound != null) return before == null ? previouslyBound : before;
-    return (isHandedOver || wasRemoved) && Activation.isBindingListener(before) ? null : before;
+    return (isDelegated || wasRemoved) && Activation.isBindingListener(before) ? null : before;
   }
 
   /**
@@ -81,7 +81,7 @@ public final class BindingTracker {
    * bound under its name. Unbinds the previous value if the new one is no listener.
    */
   void onDecoded(String name, Object value) {
-    if (isHandedOver || !isAnnounced.getAsBoolean()) return;
+    if (isDelegated || !isAnnounced.getAsBoolean()) return;
     Object before = onSet(name, value);
     if (Activation.isBindingListener(value) && before == null) fireBound.accept(name, value);
     if (!Activation.isBindingListener(value) && before != null) fireUnbound.accept(name, before);
@@ -115,7 +115,7 @@ public final class BindingTracker {
   public void takeOver(BindingTracker former) {
     bound.putAll(former.bound);
     former.bound.clear();
-    former.isHandedOver = true;
+    former.isDelegated = true;
     for (Attribute each : former.content.removeLocal()) {
       // A different marker means that the value has since been replaced, or was set under the old
       // id after the id changed.
@@ -125,13 +125,13 @@ public final class BindingTracker {
   }
 
   /** Records that another copy of the session binds and unbinds the stored values. */
-  public void markHandedOver() {
-    isHandedOver = true;
+  public void markDelegated() {
+    isDelegated = true;
   }
 
   /** If another copy has taken over, unbinds the values that requests have set here since. */
-  public void unbindIfHandedOver() {
-    if (isHandedOver) unbindAll();
+  public void unbindIfDelegated() {
+    if (isDelegated) unbindAll();
   }
 
   /** Unbinds all values, for a copy that is discarded without {@code sessionDestroyed}. */
@@ -144,7 +144,7 @@ public final class BindingTracker {
 
   /** Binds all objects, because this copy has become an independent session. */
   public void bindAll() {
-    isHandedOver = false;
+    isDelegated = false;
     for (Attribute each : content.liveAttributes()) onDecoded(each.name, each.value);
     reconcile();
   }

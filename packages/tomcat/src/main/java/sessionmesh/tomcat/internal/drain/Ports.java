@@ -23,8 +23,8 @@ import sessionmesh.tomcat.internal.report.Problem;
 final class Ports {
   private static final Log LOG = LogFactory.getLog(Ports.class);
 
-  /** The time that an acceptor thread gets to hand over a connection that it has just accepted. */
-  private static final long HAND_OVER_MS = 100;
+  /** The time that an acceptor thread gets to pass on a connection that it has just accepted. */
+  private static final long ACCEPT_MS = 100;
 
   /**
    * How long the acceptor's log is muted. After an error, an acceptor pauses for up to 1.6 s before
@@ -67,7 +67,7 @@ final class Ports {
       for (Object each : closableEndpoints().filter(NioEndpoint.class::isInstance).toArray()) {
         call(AbstractEndpoint.class, "doCloseServerSocket", each);
       }
-      Deadline.afterMs(HAND_OVER_MS).await();
+      Deadline.afterMs(ACCEPT_MS).await();
     } catch (ReflectiveOperationException | RuntimeException error) {
       LOG.warn(Problem.SM_TOMCAT_INTERNALS.message(error));
     }

@@ -41,8 +41,8 @@ class BindingTrackerTest {
     successor.takeOver(bindings);
     bindings.onDecoded("y", new Seat(2));
     bindings.onSet("z", new Seat(3));
-    successor.unbindIfHandedOver();
-    bindings.unbindIfHandedOver();
+    successor.unbindIfDelegated();
+    bindings.unbindIfDelegated();
     assertEquals(List.of("-3"), heard);
     successor.reconcile();
     assertEquals(List.of("-3", "-1"), heard);
@@ -50,7 +50,7 @@ class BindingTrackerTest {
 
   @Test
   void bindAllBindsPresentValuesAndUnbindsMissingOnes() {
-    bindings.markHandedOver();
+    bindings.markDelegated();
     content.set("x", new Seat(1), null);
     bindings.onSet("lost", new Seat(2));
     bindings.bindAll();
