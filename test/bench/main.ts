@@ -34,12 +34,12 @@ import { commandsAgainst, commandsBench } from "./sidecar.bench.js";
 import type { Crowd } from "./site-traffic.js";
 import { sizesBench } from "./sizes.bench.js";
 import { springBench } from "./spring.bench.js";
-import { tomcatBench, tomcatPeakBench } from "./tomcat.bench.js";
+import { tomcatBench, tomcatPeakBench, tomcatStartBench } from "./tomcat.bench.js";
 import { transferBench } from "./transfer.bench.js";
 
 type Part = (redis: RedisServer | undefined) => Promise<Result[]>;
 
-/** The parts whose figures are in docs/reference/BENCHMARKS.md. */
+/** The parts whose figures are in the manual. */
 const published: Record<string, Part> = {
   ...Object.fromEntries(
     (Object.keys(COLUMNS) as Column[]).map((manager) => [
@@ -49,24 +49,25 @@ const published: Record<string, Part> = {
   ),
   tomcat: () => tomcatBench(crowd()),
   spring: async (redis) => (redis ? springBench(crowd(), redis) : []),
+  "tomcat-start": () => tomcatStartBench(crowd()),
   "tomcat-peak": () => tomcatPeakBench(crowd()),
   collections: () => collectionsBench(sized(2_000)),
-  "lost-logins": () => lostLoginsBench(sized(300)),
   express: async (redis) => (redis ? expressBench(crowd(), redis) : []),
   list: async (redis) => (redis ? listBench(share(), redis) : []),
+  "memory-peak": () => memoryPeakBench(sized(20_000)),
+  "memory-site": async (redis) => (redis ? memorySiteBench(share()) : []),
+};
+
+/** Comments in the sources name a further part where a trick for speed depends on it. */
+const benches: Record<string, Part> = {
+  ...published,
+  "lost-logins": () => lostLoginsBench(sized(300)),
   nodes: () => nodesBench(sized(500)),
   idle: async (redis) => (redis ? idleBench(sized(1_000), scale.seconds * 1_000, redis) : []),
   keys: async (redis) => (redis ? keysBench(sized(20_000)) : []),
   transfer: async (redis) => (redis ? transferBench(sized(20_000), ROOT) : []),
   memory: memoryBench,
-  "memory-peak": () => memoryPeakBench(sized(20_000)),
-  "memory-site": async (redis) => (redis ? memorySiteBench(share()) : []),
   sizes: sizesBench,
-};
-
-/** Comments in the sources name the further parts, where a trick for speed depends on them. */
-const benches: Record<string, Part> = {
-  ...published,
   carts: () => cartsBench(sized(40)),
   scrape: () => scrapeBench(scale.sessions, ROOT),
   users: () => usersBench(scale.sessions, ROOT),
@@ -84,6 +85,7 @@ const benches: Record<string, Part> = {
 /** The parts that can run beside another checkout. */
 const comparisons: Record<string, (other: string) => Promise<Result[]>> = {
   tomcat: (other) => tomcatBench(crowd(), other),
+  "tomcat-start": (other) => tomcatStartBench(crowd(), other),
   "tomcat-peak": (other) => tomcatPeakBench(crowd(), other),
   express: (other) => expressBench(crowd(), other),
   list: (other) => listBench(share(), other),

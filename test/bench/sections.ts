@@ -26,27 +26,38 @@ function medians(runs: readonly Run[], ending: string): number[] {
 const inMs = (runs: readonly Run[], ending: string): string[] =>
   medians(runs, ending).map((ms) => `${figure(ms)} ms`);
 
-const counts = (runs: readonly Run[], ending: string): string[] =>
-  medians(runs, ending).map((count) => Math.round(count).toLocaleString("en-US"));
+const whole = (count: number): string => Math.round(count).toLocaleString("en-US");
+
+const counts = (runs: readonly Run[], ending: string): string[] => medians(runs, ending).map(whole);
+
+const SITES = ["session-mesh", "synchronous DeltaManager"];
+
+function startTable(runs: readonly Run[]): string {
+  const results = runs.flatMap((run) => run.results);
+  const slowest = [results.map(({ ours }) => ours), results.map(({ peer }) => peer!)];
+  return markdownTable([
+    ["capacity, in clicks a second", ...SITES],
+    ["the median run", ...counts(runs, "just after a start")],
+    ["the slowest run", ...slowest.map((rates) => whole(Math.min(...rates)))],
+  ]);
+}
 
 function peakTables(runs: readonly Run[]): string[] {
-  const sites = ["session-mesh", "synchronous DeltaManager"];
   const [peak, large] = ["twice the capacity", "200 KB at each click"];
   const ours = (name: string): string => counts(runs, `${peak}: ${name}`)[0]!;
   const capacities = {
-    "just after a start: the first 5,000 clicks of 1,000 users": "just after a start",
-    "warm: the same users, directly before the peak": "warm",
+    "warm: 1,000 users, directly before the peak": "warm",
     "the first click of 10,000 users after minutes of idleness, among 20,000 sessions": "idleness",
     "the second round of these users": "second round",
     [large]: `${large}: capacity`,
   };
   return [
     markdownTable([
-      ["capacity, in clicks a second", ...sites],
+      ["capacity, in clicks a second", ...SITES],
       ...Object.entries(capacities).map(([title, ending]) => [title, ...counts(runs, ending)]),
     ]),
     markdownTable([
-      ["load", "figure", ...sites],
+      ["load", "figure", ...SITES],
       [peak, "median latency", ...inMs(runs, `${peak}: median`)],
       [peak, "p99 latency", ...inMs(runs, `${peak}: p99`)],
       [peak, "failed clicks", ...counts(runs, `${peak}: failed`)],
@@ -76,52 +87,6 @@ function collectionsTable(runs: readonly Run[]): string {
   ]);
 }
 
-function nodesTable(runs: readonly Run[]): string {
-  const sizes = [2, 5, 10, 20];
-  const row = (divisor: (size: number) => number) =>
-    sizes.map((size) => `${figure(medians(runs, `on ${size} nodes`)[0]! / divisor(size))} ms`);
-  return markdownTable([
-    ["processor time of a write", ...sizes.map((size) => `${size} nodes`)],
-    ["on all nodes together", ...row(() => 1)],
-    ["on the average node", ...row((size) => size)],
-  ]);
-}
-
-function idleTable(runs: readonly Run[]): string {
-  const shares = (ending: string) => medians(runs, ending).map((share) => `${share.toFixed(1)} %`);
-  return markdownTable([
-    ["idle process", "share of one core"],
-    ["a node of the library", shares("library")[0]!],
-    ["a sidecar", shares("sidecar")[0]!],
-    ["Redis", shares("sidecar")[1]!],
-  ]);
-}
-
-function keysTable(runs: readonly Run[]): string {
-  const figures = ["latency over the network", "latency on loopback", "processor time"];
-  return markdownTable([
-    ["command", "figure", "session-mesh", "plain Redis", "Redis with the same guarantee"],
-    ...["GET", "SET with EX"].flatMap((command) =>
-      figures.map((name) => [
-        command,
-        name.replace("the network", "a network"),
-        ...inMs(runs, `${command}: ${name}`),
-      ]),
-    ),
-  ]);
-}
-
-function transferTable(runs: readonly Run[]): string {
-  const seconds = (at: number) => middle(runs.map(({ results }) => results[at]!.ours));
-  return markdownTable([
-    ["20,000 keys", "time"],
-    ...["import", "export"].map((verb, at) => [
-      `\`session-mesh ${verb}\``,
-      `${figure(seconds(at))} s`,
-    ]),
-  ]);
-}
-
 const withTable = (heading: string, table: (runs: readonly Run[]) => string): Section => ({
   heading,
   tables: (runs) => [table(runs)],
@@ -135,14 +100,11 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
   },
   tomcat: withTable("Tomcat", tableOf),
   spring: withTable("Spring Boot", tableOf),
+  "tomcat-start": withTable("A fresh start", startTable),
   "tomcat-peak": { heading: "A peak, and a large attribute", tables: peakTables },
   collections: withTable("Java collections", collectionsTable),
   express: withTable("Express", tableOf),
   list: withTable("A list in the session", listTable),
-  nodes: withTable("More nodes", nodesTable),
-  idle: withTable("An idle node", idleTable),
-  keys: withTable("The sidecar, beside Redis", keysTable),
-  transfer: withTable("Commands on many keys", transferTable),
 };
 
 /** The line that ends a section. `runCounts` has the number of runs of each part. */

@@ -2,6 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { atMostTimes, informative, median, quantile, type Result } from "./result.js";
 import { type Action, homeOf, type Site } from "./site.js";
+import { untilCalm } from "./site-traffic.js";
 import { flatOut } from "./workload.js";
 
 const CLIENTS = 32;
@@ -77,12 +78,12 @@ export class Peaks {
   }
 
   /** Call this first. */
-  warmUp(): Promise<Result[]> {
+  freshStart(): Promise<Result[]> {
     return this.#inTurn(async (site) => {
       await site.logIn(this.#users);
       const write = clicksOf(site, this.#users, "write");
       const cold = await flatOut(CLIENTS, 5 * this.#users, write);
-      await compileWrites(site, this.#users);
+      await untilCalm();
       return [["capacity: just after a start", "/s", cold]];
     });
   }

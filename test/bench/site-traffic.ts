@@ -167,7 +167,7 @@ async function warmUp(site: Site, plan: Plan): Promise<void> {
 }
 
 /** Waits until Java's compilers have caught up, because they would delay the clicks. */
-async function untilCalm(): Promise<void> {
+export async function untilCalm(): Promise<void> {
   for (let seconds = 0; seconds < CALM_SECONDS_MAX; seconds++) {
     const beforeMs = idleMs();
     await pause(1_000);

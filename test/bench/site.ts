@@ -18,8 +18,14 @@ const WRITES = /(?:<p>|"changes":)(\d+)/;
 
 const COOKIE = /^set-cookie: ([^=]+)=([^;\r]*)(?:.*max-age=(\d+))?/gim;
 
-/** Only Tomcat's site has `view`, and only Express' has lists. */
-export type Action = "login" | "read" | "write" | "view" | `list/${string}/${number}`;
+/** Only Tomcat's site has `write-in-place` and `view`, and only Express' has lists. */
+export type Action =
+  | "login"
+  | "read"
+  | "write"
+  | "write-in-place"
+  | "view"
+  | `list/${string}/${number}`;
 
 /** The server of a sticky user. */
 export const homeOf = (user: number): number => (user >> 1) % 2;

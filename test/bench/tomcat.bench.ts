@@ -1,6 +1,6 @@
 /**
- * A site on two Tomcats: ours as `init` and `tomcat install` set it up, and Tomcat's DeltaManager,
- * which waits for its peer as well.
+ * A site on two Tomcats: ours as `init` and `tomcat install` set it up, Tomcat's DeltaManager,
+ * which waits for its peer as well, and Redisson's manager.
  */
 import { cpSync } from "node:fs";
 import { join } from "node:path";
@@ -19,13 +19,23 @@ import {
 import { missingFor, TomcatFactory } from "../kit/sites/tomcats.js";
 import { managerOf, sidecarOf } from "./builds.js";
 import { Journals } from "./journals.js";
+import { redissonJars } from "./redisson.js";
 import type { Result } from "./result.js";
-import { AS_INIT, DEFAULTS, JAVA, PASSWORD, startPair } from "./set-ups.js";
-import { reportFaults, Site, type SiteOptions } from "./site.js";
+import { AS_INIT, DEFAULTS, JAVA, PASSWORD, startPair, startPlainRedis } from "./set-ups.js";
+import { homeOf, reportFaults, Site, type SiteOptions } from "./site.js";
 import { compileWrites, Peaks, REST_MS } from "./site-peak.js";
 import { compareSites, type Crowd } from "./site-traffic.js";
 
 const TRIBES = "org.apache.catalina.tribes";
+
+/**
+ * By the names of their columns. Only the second mode keeps changes in place: with readMode="REDIS",
+ * even AFTER_REQUEST saves just the attributes that were passed to setAttribute.
+ */
+const REDISSON_MODES = {
+  "Redisson's defaults": 'readMode="REDIS" updateMode="DEFAULT"',
+  Redisson: 'readMode="MEMORY" updateMode="AFTER_REQUEST"',
+};
 
 interface SetUp {
   readonly manager?: string;
@@ -78,6 +88,21 @@ export class Sites {
     return this.#site("DeltaManager", setUps, []);
   }
 
+  /** With one Redis without persistence. */
+  async redisson(mode: keyof typeof REDISSON_MODES): Promise<Site> {
+    const redis = await startPlainRedis();
+    this.#stops.push(redis.stop);
+    const setUp = {
+      manager: `<Manager className="org.redisson.tomcat.RedissonSessionManager"
+        configPath="\${catalina.base}/conf/redisson.yaml" ${REDISSON_MODES[mode]}/>`,
+      jars: await redissonJars(this.#factory.newBase()),
+      files: {
+        "redisson.yaml": `singleServerConfig:\n  address: "redis://127.0.0.1:${redis.port}"\n`,
+      },
+    };
+    return this.#site(mode, [setUp, setUp], redis.pids);
+  }
+
   async close(): Promise<void> {
     for (const stop of this.#stops.toReversed()) await stop();
   }
@@ -126,19 +151,24 @@ export function hasTomcat(): boolean {
   return missing === undefined;
 }
 
-/** Measures our site beside DeltaManager, or beside another checkout. */
+type Peers = readonly [Site, ...Site[]];
+
+/** Measures our site beside DeltaManager and any further sites, or beside another checkout. */
 async function withSites(
   other: string | undefined,
-  measure: (ours: Site, peer: Site) => Promise<Result[]>,
+  measure: (ours: Site, peers: Peers) => Promise<Result[]>,
+  startFurther?: (sites: Sites) => Promise<Site[]>,
 ): Promise<Result[]> {
   if (!hasTomcat()) return [];
   // One connection for each of a Tomcat's threads.
   const sites = new Sites({ connectionsMax: 200, failedMax: 100_000 });
   try {
     const ours = await sites.ours(ROOT);
-    const peer = await (other ? sites.ours(other) : sites.deltaManager());
-    const results = await measure(ours, peer);
-    reportFaults(ours, peer);
+    const peers: Peers = other
+      ? [await sites.ours(other)]
+      : [await sites.deltaManager(), ...((await startFurther?.(sites)) ?? [])];
+    const results = await measure(ours, peers);
+    reportFaults(ours, ...peers);
     if (ours.failedCount > 0) process.exitCode = 1;
     return results;
   } finally {
@@ -148,23 +178,49 @@ async function withSites(
 
 const busyUsersOf = ({ users }: Crowd): number => Math.ceil(users / 10);
 
-export function tomcatBench(crowd: Crowd, other?: string): Promise<Result[]> {
-  return withSites(other, async (ours, peer) => {
-    await Promise.all([ours, peer].map((site) => compileWrites(site, busyUsersOf(crowd))));
-    return compareSites(ours, [peer], { ...crowd, writingMs: crowd.readingMs / 3 });
-  });
+/** Fails unless a change without setAttribute reaches the other server as Benchmarks says. */
+async function checkChangeInPlace(site: Site, expected: "kept" | "lost"): Promise<Site> {
+  await site.logIn(1);
+  await site.visit(0, homeOf(0), "write-in-place");
+  await site.visit(0, 1 - homeOf(0), "read");
+  const outcome = site.wrongCount === 0 ? "kept" : "lost";
+  const report = `${site.name}: a change in place is ${outcome}`;
+  if (outcome !== expected) throw new Error(report);
+  console.warn(report);
+  site.wrongCount = 0;
+  return site;
+}
+
+const startRedisson = async (sites: Sites): Promise<Site[]> => [
+  await checkChangeInPlace(await sites.redisson("Redisson"), "kept"),
+  await checkChangeInPlace(await sites.redisson("Redisson's defaults"), "lost"),
+];
+
+export function tomcatBench({ users: all, readingMs }: Crowd, other?: string): Promise<Result[]> {
+  // With more users, four sites fill two cores, and latency measures only the wait for a core.
+  const users = 2 * Math.ceil(all * 0.15);
+  const measure = async (ours: Site, peers: Peers): Promise<Result[]> => {
+    await checkChangeInPlace(ours, "kept");
+    await Promise.all([ours, ...peers].map((site) => compileWrites(site, Math.ceil(users / 5))));
+    console.warn("the sites are warm");
+    return compareSites(ours, peers, { users, readingMs, writingMs: readingMs / 3 });
+  };
+  return withSites(other, measure, startRedisson);
+}
+
+export function tomcatStartBench(crowd: Crowd, other?: string): Promise<Result[]> {
+  return withSites(other, (ours, [peer]) => new Peaks(ours, peer, busyUsersOf(crowd)).freshStart());
 }
 
 export function tomcatPeakBench(crowd: Crowd, other?: string): Promise<Result[]> {
   const { users, readingMs } = crowd;
-  return withSites(other, async (ours, peer) => {
+  return withSites(other, async (ours, [peer]) => {
     const peaks = new Peaks(ours, peer, busyUsersOf(crowd));
-    const cold = await peaks.warmUp();
+    for (const site of [ours, peer]) await compileWrites(site, busyUsersOf(crowd));
     await Promise.all([ours, peer].map((site) => site.logIn(2 * users)));
     // After this time, a click must also renew its session.
     await pause(REST_MS + readingMs);
     return [
-      ...cold,
       ...(await peaks.atRest(users, users)),
       ...(await peaks.overload(readingMs / 18)),
       ...(await peaks.largeViews(readingMs / 6)),

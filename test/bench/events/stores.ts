@@ -1,7 +1,7 @@
 /** The session stores that have a server of their own, which both Tomcats always reach. */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { mkdir, readdir, rm, writeFile } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -16,6 +16,7 @@ import {
 } from "../../../apps/demo/src/tomcat/session-managers.js";
 import { withContext } from "../../../apps/demo/src/tomcat/webapps.js";
 import { until } from "../../kit/until.js";
+import { redissonJars } from "../redisson.js";
 
 export interface Store {
   readonly manager: CustomManager;
@@ -36,18 +37,6 @@ export interface StoreOptions {
   readonly reaper: Reaper;
 }
 
-/** Benchmarks names it. */
-export const REDISSON_VERSION = "3.52.0";
-const MAVEN_COPY = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies";
-const POM = `<project>
-  <modelVersion>4.0.0</modelVersion>
-  <groupId>bench</groupId><artifactId>redisson</artifactId><version>1</version>
-  <dependencies><dependency>
-    <groupId>org.redisson</groupId><artifactId>redisson-tomcat-10</artifactId>
-    <version>${REDISSON_VERSION}</version>
-  </dependency></dependencies>
-</project>
-`;
 const START_DEADLINE_MS = 30_000;
 
 const run = promisify(execFile);
@@ -82,21 +71,6 @@ export async function redisStore(options: StoreOptions): Promise<Store> {
       if (reply.trim() !== "OK") throw new Error(`Redis took no snapshot: ${reply}`);
     },
   };
-}
-
-/** The manager, and the libraries that it depends on. */
-async function redissonJars(folder: string): Promise<string[]> {
-  const lib = join(folder, "lib");
-  if (!existsSync(join(folder, "complete"))) {
-    await mkdir(folder, { recursive: true });
-    await writeFile(join(folder, "pom.xml"), POM);
-    const settings = ["-DincludeScope=runtime", `-DoutputDirectory=${lib}`];
-    await run("mvn", ["--batch-mode", "--quiet", MAVEN_COPY, ...settings], { cwd: folder }).catch(
-      ({ message, stdout }) => Promise.reject(new Error(`${message}\n${stdout}`)),
-    );
-    await writeFile(join(folder, "complete"), "");
-  }
-  return (await readdir(lib)).map((name) => join(lib, name));
 }
 
 /** A FileStore in a local folder. `FileServer.java` imitates the death of its server. */

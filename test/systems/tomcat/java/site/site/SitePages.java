@@ -73,6 +73,9 @@ public final class SitePages extends HttpServlet {
       cart.add(item(cart.remove(0).number + CART_SIZE));
       session.setAttribute("cart", cart);
     }
+    if ("/write-in-place".equals(request.getPathInfo())) {
+      cart.add(item(cart.remove(0).number + CART_SIZE));
+    }
     String text = cart.get(0).number + " " + context.principal.name + " " + csrf.token;
     response.getWriter().print("<p>" + text + "</p>");
   }
