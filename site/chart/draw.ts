@@ -3,27 +3,29 @@ import { writeFileSync } from "node:fs";
 import * as Plot from "@observablehq/plot";
 import { parseHTML } from "linkedom";
 import {
-  BENCHMARKS_FILE,
   CHART,
   type Cost,
   costs,
   describe,
+  FIGURES,
   msOf,
+  OURS,
   README,
   runsOfCosts,
-  withCostOfWrite,
   withFigures,
-  worstCommandRatio,
 } from "./figures.js";
 
 /** A phone shrinks the chart to about 340 pixels, where its text still has more than 11. */
 const WIDTH = 420;
-const LINE_HEIGHT = 18;
-const MARGIN = { left: 88, right: 62, bottom: 30, text: 10 };
+const LINE_HEIGHT = 17;
+const MARGIN = 10;
+/** Where the bars of each figure begin, and the length of the longest. */
+const COLUMNS_X = [142, 282];
+const BAR_WIDTH_MAX = 78;
 
 // Colour-blind readers can tell these two apart, and both show on either background.
-const OURS = "#2f81f7";
-const THEIRS = "#8c959f";
+const BLUE = "#2f81f7";
+const GREY = "#8c959f";
 
 /** The chart has its own background, because a page's theme can differ from the browser's. */
 const STYLE = `svg { color: #1f2328; background: #fff; font-size: 14px }
@@ -31,105 +33,78 @@ const STYLE = `svg { color: #1f2328; background: #fff; font-size: 14px }
 
 interface Text {
   readonly text: string;
+  readonly x: number;
   readonly line: number;
 }
 
 interface Bar extends Text {
-  readonly fill: string;
-  readonly label: string;
+  readonly end: number;
+  readonly cost: Cost;
 }
 
-/** Gives each heading and each bar its line, from `first` on. */
-function layOut(pairs: readonly Cost[], first: number) {
-  const [sites, clicks, bars]: [Text[], Text[], Bar[]] = [[], [], []];
+/** Gives each heading and each store its line, from `first` on. All bars have one scale. */
+function layOut(all: readonly Cost[], first: number) {
+  const [headings, stores, bars]: [Text[], Text[], Bar[]] = [[], [], []];
+  const longestMs = Math.max(...all.map(({ time }) => msOf(time)));
   let line = first;
-  for (const [at, pair] of pairs.entries()) {
-    if (pair.site !== pairs[at - 1]?.site) {
-      sites.push({ text: `${pair.site}, beside ${pair.peer}`, line: line + 0.3 });
-      line += 1.5;
+  for (const traffic of new Set(all.map((cost) => cost.traffic))) {
+    const group = all.filter((cost) => cost.traffic === traffic);
+    headings.push({ text: traffic, x: MARGIN, line });
+    for (const store of new Set(group.map((cost) => cost.store))) {
+      line += 1;
+      stores.push({ text: store, x: MARGIN, line });
+      for (const cost of group.filter((each) => each.store === store)) {
+        const x = COLUMNS_X[FIGURES.findIndex((figure) => figure === cost.figure)]!;
+        const end = x + (BAR_WIDTH_MAX * msOf(cost.time)) / longestMs;
+        bars.push({ text: cost.time, x, line, end, cost });
+      }
     }
-    const [ours, theirs] = describe(pair);
-    clicks.push({ text: pair.clicks, line: line + 0.45 });
-    bars.push({ text: pair.ours, line, fill: OURS, label: ours });
-    bars.push({ text: pair.theirs, line: line + 0.9, fill: THEIRS, label: theirs });
-    line += 2.3;
+    line += 1.5;
   }
-  return { sites, clicks, bars, lineCount: line - 0.6 };
+  return { headings, stores, bars, lineCount: line - 0.5 };
 }
 
-const atLeft = (texts: readonly Text[], more?: Plot.TextOptions) =>
-  Plot.text(texts, {
-    y: "line",
-    text: "text",
-    frameAnchor: "left",
-    textAnchor: "start",
-    dx: MARGIN.text - MARGIN.left,
-    ...more,
-  });
+const write = (texts: readonly Text[], more?: Plot.TextOptions) =>
+  Plot.text(texts, { x: "x", y: "line", text: "text", textAnchor: "start", ...more });
 
-const title = (text: string) => atLeft([{ text, line: 1 }], { fontSize: 17, fontWeight: "bold" });
-
-/** Pairs of bars on one axis, below the marks of a head that ends before the line `first`. */
-function panel(pairs: readonly Cost[], head: Plot.Markish[], first: number, document: Document) {
-  const { sites, clicks, bars, lineCount } = layOut(pairs, first);
-  const ms = ({ text }: Bar): number => msOf(text);
-  return Plot.plot({
+function draw(document: Document): string {
+  const { headings, stores, bars, lineCount } = layOut(costs(), 5);
+  const chart = Plot.plot({
     document,
     width: WIDTH,
-    height: Math.round(lineCount * LINE_HEIGHT) + MARGIN.bottom,
-    marginTop: 0,
-    marginLeft: MARGIN.left,
-    marginRight: MARGIN.right,
-    marginBottom: MARGIN.bottom,
-    x: { zero: true, nice: true, ticks: 3, tickFormat: (tick) => `${tick} ms`, line: true },
+    height: Math.round(lineCount * LINE_HEIGHT),
+    margin: 0,
+    x: { domain: [0, WIDTH], axis: null },
     y: { domain: [lineCount, 0], axis: null },
     color: { type: "identity" },
     marks: [
-      ...head,
-      atLeft(sites, { fontWeight: "bold" }),
-      atLeft(clicks),
+      write([{ text: "The cost of a click", x: MARGIN, line: 1 }], {
+        fontSize: 17,
+        fontWeight: "bold",
+      }),
+      write([{ text: `${runsOfCosts()} on two shared cores.`, x: MARGIN, line: 2.3 }]),
+      write(
+        FIGURES.map((text, at) => ({ text, x: COLUMNS_X[at]!, line: 3.7 })),
+        { fontStyle: "italic" },
+      ),
+      write(headings, { fontWeight: "bold" }),
+      write(stores),
       Plot.rect(bars, {
-        x1: 0,
-        x2: ms,
+        x1: "x",
+        x2: "end",
         y1: ({ line }: Bar) => line - 0.4,
         y2: ({ line }: Bar) => line + 0.4,
-        fill: "fill",
-        ariaLabel: "label",
+        fill: ({ cost }: Bar) => (cost.store === OURS ? BLUE : GREY),
+        ariaLabel: ({ cost }: Bar) => describe(cost),
       }),
-      Plot.text(bars, { x: ms, y: "line", text: "text", textAnchor: "start", dx: 4 }),
+      write(bars, { x: "end", dx: 4 }),
     ],
   });
-}
-
-function draw(document: Document): string {
-  const { medians, worst } = costs();
-  const key = (text: string, fill: string, dx: number) => [
-    atLeft([{ text: "■", line: 3.4 }], { fill, dx: dx - MARGIN.left }),
-    atLeft([{ text, line: 3.4 }], { dx: dx + 16 - MARGIN.left }),
-  ];
-  const head = [
-    title("Median latency of a click"),
-    atLeft([{ text: `${runsOfCosts()} on two shared cores.`, line: 2.2 }]),
-    key("session-mesh", OURS, MARGIN.text),
-    key("the alternative", THEIRS, 140),
-  ];
-  const worstHead = [
-    title(`Ratio of ${worst.figure}: ${worst.ratio}×`),
-    atLeft([{ text: `The sidecar's Redis commands reach ${worstCommandRatio()}×.`, line: 2.2 }]),
-  ];
-  let height = 0;
-  const panels = [panel(medians, head, 4.8, document), panel([worst], worstHead, 3.3, document)];
-  for (const each of panels) {
-    each.querySelector("style")!.remove();
-    each.setAttribute("y", String(height));
-    height += Number(each.getAttribute("height"));
-  }
-  const size = `width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}"`;
-  const inside = panels.map(({ outerHTML }) => outerHTML).join("\n");
-  return `<svg xmlns="http://www.w3.org/2000/svg" ${size}><style>${STYLE}</style>\n${inside}</svg>\n`;
+  chart.querySelector("style")!.textContent = STYLE;
+  chart.setAttribute("xmlns", "http://www.w3.org/2000/svg");
+  return `${chart.outerHTML}\n`;
 }
 
 writeFileSync(CHART, draw(parseHTML("<html></html>").document));
-writeFileSync(BENCHMARKS_FILE, withCostOfWrite());
 writeFileSync(README, withFigures());
-console.log(`Wrote ${CHART}, and the figures in ${README} and ${BENCHMARKS_FILE}.`);
+console.log(`Wrote ${CHART}, and the figures in ${README}.`);

@@ -11,12 +11,21 @@ export const README: string = join(ROOT, "README.md");
 export const BENCHMARKS_FILE: string = join(ROOT, BENCHMARKS);
 export const CHART: string = join(ROOT, "docs/guides/images/costs.svg");
 
-/** The sections of Benchmarks that the chart shows, each with its column and that one's name. */
+/** The sections of Benchmarks that the chart shows, and the alternatives' names by their columns. */
 const SITES = {
-  Tomcat: ["DeltaManager", "synchronous DeltaManager"],
-  "Spring Boot": ["Spring Session", "Spring Session on Redis"],
-  Express: ["connect-redis", "connect-redis"],
+  Tomcat: {
+    DeltaManager: "DeltaManager",
+    "Redisson's defaults": "Redisson, defaults",
+    Redisson: "Redisson, in place",
+  },
+  "Spring Boot": { "Spring Session": "Spring Session" },
+  Express: { "connect-redis": "connect-redis" },
 } as const;
+
+export const OURS = "session-mesh";
+
+/** The chart's two columns. */
+export const FIGURES = ["median latency", "processor time"] as const;
 
 /** The columns of the events' table that the README has room for. */
 const EVENT_COLUMNS = [
@@ -30,6 +39,7 @@ const EVENT_COLUMNS = [
 
 /** The beginnings of its rows. */
 const EVENT_ROWS = [
+  "a rolling deploy",
   "a deploy while clicks overlap",
   "a deploy that adds a method",
   "one whole machine dies",
@@ -40,49 +50,35 @@ const EVENT_ROWS = [
 
 type Row = Readonly<Record<string, string>>;
 
-/** One pair of bars. */
+/** One bar. */
 export interface Cost {
-  readonly site: string;
-  readonly peer: string;
-  readonly clicks: string;
+  /** Such as "Tomcat, sticky, all write". */
+  readonly traffic: string;
+  readonly store: string;
   readonly figure: string;
-  /** Both times, with their unit. */
-  readonly ours: string;
-  readonly theirs: string;
-  /** Our time, divided by the peer's. */
-  readonly ratio: number;
+  /** With its unit. */
+  readonly time: string;
 }
 
-/** The chart's pairs: the medians of ordinary clicks, and these sites' worst ratio when sticky. */
-export function costs(): { medians: Cost[]; worst: Cost } {
+export function costs(): Cost[] {
   const sites = Object.keys(SITES) as (keyof typeof SITES)[];
-  const all = sites.flatMap((site) => costsIn(site, rowsOf(BENCHMARKS, site)));
-  return {
-    medians: all.filter((cost) => cost.figure === "median latency" && /write/.test(cost.clicks)),
-    worst: all.reduce((worst, cost) => (cost.ratio > worst.ratio ? cost : worst)),
-  };
+  return sites.flatMap((site) => costsIn(site, rowsOf(BENCHMARKS, site)));
 }
 
-/** The highest ratio of a sidecar's command to that of plain Redis. */
-export function worstCommandRatio(): number {
-  const ratios = rowsOf(BENCHMARKS, "The sidecar, beside Redis").map(
-    (row) => msOf(row["session-mesh"] ?? "") / msOf(row["plain Redis"] ?? ""),
-  );
-  return Math.round(Math.max(...ratios));
-}
-
-/** The figures of sticky users in one table. */
+/** The bars of one table's ordinary clicks. Only Tomcat has them without stickiness too. */
 export function costsIn(site: keyof typeof SITES, table: readonly Row[]): Cost[] {
-  const [column, peer] = SITES[site];
-  const rows = table.filter((row) => row["users"] === "sticky");
-  if (rows.length === 0) throw new Error(`"${site}" needs sticky users.`);
-  return rows.map((row) => {
-    const { clicks = "", figure = "", "session-mesh": ours = "", [column]: theirs = "" } = row;
-    const ratio = Number(row["ratio"]);
-    if (!(ratio > 0)) throw new Error(`"${row["ratio"]}" in "${site}" is not a ratio.`);
-    for (const time of [ours, theirs]) msOf(time);
-    return { site, peer, clicks, figure, ours, theirs, ratio };
-  });
+  const rows = table
+    .filter(({ clicks = "" }) => clicks.endsWith("write"))
+    .filter(({ users }) => users === "sticky" || site === "Tomcat")
+    .filter(({ figure }) => FIGURES.some((name) => name === figure));
+  if (rows.length === 0) throw new Error(`"${site}" has no rows for the chart.`);
+  return rows.flatMap((row) =>
+    Object.entries({ [OURS]: OURS, ...SITES[site] }).map(([column, store]) => {
+      const { clicks, users, figure = "", [column]: time = "" } = row;
+      msOf(time);
+      return { traffic: `${site}, ${clicks}, ${users}`, store, figure, time };
+    }),
+  );
 }
 
 export function msOf(time: string): number {
@@ -90,10 +86,9 @@ export function msOf(time: string): number {
   return Number.parseFloat(time.replaceAll(",", ""));
 }
 
-/** What a screen reader says for each bar of a pair. */
-export function describe({ site, peer, clicks, figure, ours, theirs }: Cost): [string, string] {
-  const what = `${site}, ${clicks}, ${figure}`;
-  return [`${what}: session-mesh ${ours}`, `${what}: ${peer} ${theirs}`];
+/** What a screen reader says for a bar. */
+export function describe({ traffic, store, figure, time }: Cost): string {
+  return `${traffic}, ${figure}: ${store} ${time}`;
 }
 
 /** Whether the chart's times are single runs, as the lines below their tables say. */
@@ -111,32 +106,17 @@ const MEMORY = /[\d,]+ MiB/;
 
 /** Returns the README with the current figures. */
 export function withFigures(readme = readFileSync(README, "utf8")): string {
-  const capacity = (column: string) =>
-    cell(BENCHMARKS, "A peak, and a large attribute", "warm", column);
-  const memory = (column: string) => cell(SIZING, "Sizing", "10,000 of 4 KB", column);
+  const capacity = (column: string) => cell(BENCHMARKS, "A fresh start", "the median", column);
+  const memory = (row: string, column: string) => cell(SIZING, "Sizing", row, column);
   const [runs = ""] =
     /(?<=^\*Measured in )[^,]+/m.exec(sectionOf(BENCHMARKS, "What users notice")) ?? [];
   return filledIn(readme, [
     ["| event |", /.*(?:\n\|.*)*/, eventsTable().slice("| event | ".length)],
-    ["harm that they met in", /[^.,:]*runs?/, runs],
-    ["two Tomcats serve", NUMBER, capacity("session-mesh")],
-    ["clicks a second, and", NUMBER, capacity("synchronous DeltaManager")],
-    ["each sidecar takes", MEMORY, memory("sidecar")],
-    ["where Redis takes", MEMORY, memory("Redis")],
-  ]);
-}
-
-/** Returns Benchmarks with the figures that follow from its own tables. */
-export function withCostOfWrite(page = readFileSync(BENCHMARKS_FILE, "utf8")): string {
-  const tomcat = costs().medians.filter(({ site }) => site === "Tomcat");
-  const added = (side: "ours" | "theirs"): string => {
-    const [reading, writing] = tomcat.map((cost) => msOf(cost[side])) as [number, number];
-    return `${Number((writing - reading).toPrecision(2))} ms`;
-  };
-  const time = /[\d,.]+ ms/;
-  return filledIn(page, [
-    ["a write adds about", time, added("ours")],
-    ["with session-mesh, and about", time, added("theirs")],
+    ["met this harm in", /[^.,:]*runs?/, runs],
+    ["Tomcats serve", NUMBER, capacity("session-mesh")],
+    ["on two cores, and", NUMBER, capacity("synchronous DeltaManager")],
+    ["a sidecar peaks at", MEMORY, memory("10,000 of 4 KB, at full speed", "sidecar")],
+    ["where Redis takes", MEMORY, memory("10,000 of 4 KB, 150", "Redis")],
   ]);
 }
 
@@ -160,10 +140,10 @@ function eventsTable(): string {
   ].join("\n");
 }
 
-/** The one cell below a heading whose row and column begin with these words. */
+/** The one cell below a heading whose row, joined by commas, and column begin with these words. */
 function cell(page: string, heading: string, row: string, column: string): string {
   const [found, ...others] = rowsOf(page, heading)
-    .filter((cells) => Object.values(cells)[0]?.startsWith(row))
+    .filter((cells) => Object.values(cells).join(", ").startsWith(row))
     .flatMap((cells) => Object.entries(cells).filter(([name]) => name.startsWith(column)));
   if (found && others.length === 0) return found[1];
   throw new Error(`"${heading}" in ${page} needs one cell in row "${row}" and column "${column}".`);

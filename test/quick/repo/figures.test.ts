@@ -2,46 +2,36 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import {
-  BENCHMARKS_FILE,
   CHART,
   costs,
   costsIn,
   describe,
   README,
   runsOfCosts,
-  withCostOfWrite,
   withFigures,
-  worstCommandRatio,
 } from "../../../site/chart/figures.js";
 
 const readme = readFileSync(README, "utf8");
 const chart = readFileSync(CHART, "utf8");
-const { medians, worst } = costs();
-const pairs = [...medians, worst];
 
 test("the chart has the times of Benchmarks, as `npm run chart` draws them", () => {
-  expect(medians).toHaveLength(6);
-  expect(chart.match(/(?<=<rect [^>]*aria-label=")[^"]+/g)).toEqual(pairs.flatMap(describe));
-  for (const { ours, theirs } of pairs) {
-    expect(chart).toContain(`>${ours}<`);
-    expect(chart).toContain(`>${theirs}<`);
-  }
+  const labels = chart.match(/(?<=<rect [^>]*aria-label=")[^"]+/g);
+  expect(labels?.toSorted()).toEqual(costs().map(describe).toSorted());
+  for (const { time } of costs()) expect(chart).toContain(`>${time}<`);
 });
 
-test("the chart names our worst ratios, the number of runs and the machine", () => {
-  expect(chart).toContain(`${worst.figure}: ${worst.ratio}×`);
-  expect(chart).toContain(`commands reach ${worstCommandRatio()}×`);
+test("the chart shows Tomcats without stickiness, the number of runs and the machine", () => {
+  expect(chart).toContain("Tomcat, 5 % write, not sticky, processor time: DeltaManager");
   expect(chart).toContain(`${runsOfCosts()} on two shared cores`);
 });
 
 test("a time in another unit is an error", () => {
-  const row = { users: "sticky", "session-mesh": "600 ms", DeltaManager: "1.2 s", ratio: "0.50" };
-  expect(() => costsIn("Tomcat", [row])).toThrow("is not in ms");
+  const row = { clicks: "all write", figure: "median latency", "session-mesh": "1.2 s" };
+  expect(() => costsIn("Tomcat", [row])).toThrow('"1.2 s" in');
 });
 
-test("the README and Benchmarks have the figures that `npm run chart` writes", () => {
+test("the README has the figures that `npm run chart` writes", () => {
   expect(readme).toBe(withFigures(readme));
-  expect(readFileSync(BENCHMARKS_FILE, "utf8")).toBe(withCostOfWrite());
 });
 
 test("every outdated figure in the README is rewritten", () => {
