@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
-import { nameOfUser } from "session-mesh/internal";
+import { nameOfUser } from "../../packages/sidecar/src/tomcat/user-names.js";
 import { scratchDirectory } from "../kit/folders.js";
 import { type Sidecar, startSidecars } from "../kit/sidecars/sidecars.js";
 import { sidecarOf } from "./builds.js";

@@ -3,7 +3,7 @@
  * storage, which no restart repairs. Every other failure is 1.
  */
 import { existsSync } from "node:fs";
-import { ConfigError } from "@session-mesh/sidecar";
+import { ConfigError, userInSealed } from "@session-mesh/sidecar";
 import { TomcatJarError } from "@session-mesh/tomcat";
 import { MeshError } from "session-mesh";
 import { runCommand } from "session-mesh/command";
@@ -17,6 +17,7 @@ import { SetupError } from "./host/setup-error.js";
 import { disableIfRetired } from "./machine/machine.js";
 import { machineKeys } from "./machine/tomcat-keys.js";
 import { STEP_VARIABLE } from "./site/stage.js";
+import { clusterStateOf, servedOnlyBy } from "./tomcat/clearance/servers.js";
 
 /** `EX_CONFIG` of sysexits.h. */
 const WRONG_CONFIGURATION = 78;
@@ -34,12 +35,16 @@ async function run(args: readonly string[]): Promise<void> {
   const step = process.env[STEP_VARIABLE];
   if (step) return (await import("./site/steps/steps.js")).runStep(step);
   for (const line of repairVariables(process)) log(`session-mesh: ${line}`);
+  let keys: string[] | undefined;
   process.exitCode = await runCommand(args, {
     handlers: sidecarHandlers(log),
     table: TABLE,
     usualFile: existsSync(CONFIG_FILE) ? CONFIG_FILE : undefined,
     examine: (file) => examine(file, log),
-    tomcatKeys: machineKeys,
+    unseal: (login) => userInSealed(login, (keys ??= machineKeys())),
+    statusJson: (cluster) => ({
+      servedOnlyHere: servedOnlyBy(clusterStateOf(cluster), cluster.node),
+    }),
   });
   if (args[0] === "leave" && process.exitCode === 0) disableIfRetired(log);
 }

@@ -27,6 +27,10 @@ export {
 } from "./daemon/known-peers.js";
 export { confirmOrigin, originOf } from "./daemon/origin.js";
 
+// What Tomcats tell it, and store in it.
+export { BALANCER_VERDICTS, type TomcatFacts, tomcatFactsOf } from "./tomcat/tomcat-facts.js";
+export { userInSealed } from "./tomcat/user-names.js";
+
 // Its machine.
 export { type Access, accessOf, writeWhole } from "./host/files.js";
 export { KEY_FOLDER, STATE_FOLDER, TOKEN_FILE } from "./host/paths.js";

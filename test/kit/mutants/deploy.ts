@@ -62,14 +62,14 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "a machine that is off counts as serving",
-    file: "packages/session-mesh/src/health/tomcat/servers.ts",
+    file: "apps/cli/src/tomcat/clearance/servers.ts",
     find: " && answering.includes(row.node)",
     replace: "",
     tests: [`${RELEASE}/clearance.test.ts`],
   },
   {
     name: "a Tomcat that is out for another deploy counts as serving",
-    file: "packages/session-mesh/src/health/tomcat/clearance.ts",
+    file: "apps/cli/src/tomcat/clearance/clearance.ts",
     find: " && !isDeploying",
     replace: "",
     tests: [`${RELEASE}/clearance.test.ts`],

@@ -4,6 +4,8 @@ import { createMesh, DEFAULT_LIMITS } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 import { describe, expect, test } from "vitest";
 import { LOG_LINES } from "../../../packages/session-mesh/src/messages/log-lines.js";
+import { registerApplicationMetrics } from "../../../packages/sidecar/src/tomcat/application-metrics.js";
+import { Applications } from "../../../packages/sidecar/src/tomcat/applications.js";
 import { startNode } from "../../kit/index.js";
 import { sectionOf } from "../../kit/manual.js";
 import { startAdmin, ask } from "../../kit/nodes/admin-reader.js";
@@ -72,7 +74,8 @@ describe("options", () => {
 describe("metrics and events", () => {
   test("the documentation lists exactly the metrics of a node", async () => {
     const mesh = await startNode();
-    const { origin } = await startAdmin(mesh);
+    const { admin, origin } = await startAdmin(mesh);
+    registerApplicationMetrics(admin.registry, new Applications());
     const { text } = await ask(`${origin}/metrics`);
     const shown = [...text.matchAll(/^# TYPE session_mesh_(\S+)/gm)].map((match) => match[1]!);
     const table = monitoring("Metrics");

@@ -1,15 +1,18 @@
 /** What applications report to their sidecar, as `status` and the metrics show it on another one. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { applicationRows, Applications, type TomcatFacts } from "session-mesh/internal";
+import { applicationRows } from "session-mesh/internal";
 import { expect, test, vi } from "vitest";
-import { clearanceOf } from "../../../packages/session-mesh/src/health/tomcat/clearance.js";
+import type { TomcatFacts } from "../../../packages/sidecar/src/tomcat/tomcat-facts.js";
+import { Applications } from "../../../packages/sidecar/src/tomcat/applications.js";
+import { clearanceOf } from "../../../apps/cli/src/tomcat/clearance/clearance.js";
 import {
   clusterStateOf,
   servedOnlyBy,
   situationOf,
-} from "../../../packages/session-mesh/src/health/tomcat/servers.js";
+} from "../../../apps/cli/src/tomcat/clearance/servers.js";
 import { status } from "../../../packages/session-mesh/src/command/status.js";
 import { withUnknownUsers } from "../../../packages/session-mesh/src/command/unknown-users.js";
+import { registerApplicationMetrics } from "../../../packages/sidecar/src/tomcat/application-metrics.js";
 import { whenOver } from "../../kit/index.js";
 import { type TestListener, openLinkedListeners } from "../../kit/sidecars/redis-listener.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
@@ -17,8 +20,9 @@ import { samples, startAdmin } from "../../kit/nodes/admin-reader.js";
 
 async function machineOf(listener: TestListener) {
   whenOver(() => listener.close());
-  listener.mesh.inspector.applications = new Applications();
-  const { origin } = await startAdmin(listener.mesh);
+  listener.mesh.inspector.applications = listener.keyspace.applications;
+  const { admin, origin } = await startAdmin(listener.mesh);
+  registerApplicationMetrics(admin.registry, listener.keyspace.applications);
   const redis = await RespConnection.open({ port: listener.port });
   whenOver(() => redis.close());
   return {

@@ -1,5 +1,4 @@
 /** MESH.NAMESAKE finds a different application that runs with the same keys. */
-import { Applications } from "session-mesh/internal";
 import { expect, test, vi } from "vitest";
 import { whenOver } from "../../kit/index.js";
 import { type TestListener, openLinkedListeners } from "../../kit/sidecars/redis-listener.js";
@@ -7,7 +6,7 @@ import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 async function machineOf(listener: TestListener) {
   whenOver(() => listener.close());
-  listener.mesh.inspector.applications = new Applications();
+  listener.mesh.inspector.applications = listener.keyspace.applications;
   const redis = await RespConnection.open({ port: listener.port });
   whenOver(() => redis.close());
   const ask = async (base: string, title: string, prefix = "tomcat:/:") =>

@@ -1,7 +1,7 @@
 /** Why a session in a sidecar has ended, with the commands that Tomcat's jar sends. */
 import type { Mesh, SessionId } from "session-mesh";
-import { Applications, nameOfUser } from "session-mesh/internal";
 import { beforeEach, expect, test } from "vitest";
+import { nameOfUser } from "../../../packages/sidecar/src/tomcat/user-names.js";
 import { linesOf } from "../../../packages/session-mesh/src/command/users.js";
 import { answerOf } from "../../../packages/session-mesh/src/health/sessions/answer.js";
 import type { Lookup } from "../../../packages/session-mesh/src/health/sessions/lookup.js";
@@ -20,7 +20,7 @@ async function sidecarOn(mesh: Mesh) {
   const clock = { wallMs: () => mesh.nowMs(), elapsedMs: () => mesh.nowMs() };
   const listener = await openListenerOn(mesh, { clock });
   whenOver(() => listener.close());
-  mesh.inspector.applications = new Applications();
+  mesh.inspector.applications = listener.keyspace.applications;
   useNamesOf(listener.keyspace);
   const connection = await RespConnection.open({ port: listener.port });
   whenOver(() => connection.close());

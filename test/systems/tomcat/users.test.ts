@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { localNode } from "../../../packages/session-mesh/src/command/node-client.js";
 import { listUsers } from "../../../packages/session-mesh/src/command/users.js";
+import { userInSealed } from "../../../packages/sidecar/src/tomcat/user-names.js";
 import { Program, scratchDirectory, until } from "../../kit/index.js";
 import { ask, LinkedSidecars } from "../../kit/sidecars/linked-sidecars.js";
 import { BUILT, type Sidecar } from "../../kit/sidecars/sidecars.js";
@@ -154,7 +155,7 @@ describe.skipIf(missingFor("10"))("users of Tomcat", { timeout: 180_000 }, () =>
     await user.get(one, "set?name=user&value=Grace");
     const keys = [readFileSync(join(scratch.path, "key"), "utf8")];
     const list = async (known: string[]) =>
-      listUsers(await localNode("one", true), undefined, () => known);
+      listUsers(await localNode("one", true), undefined, (login) => userInSealed(login, known));
     expect((await list(["another key", ...keys])).lines[3]).toMatch(/^Grace +\/ +1 /);
     const without = await list([]);
     expect(without.lines.join("\n")).toMatch(/^\(name unreadable\) +\/ [^]*Run it as root/m);

@@ -12,6 +12,7 @@ import {
   loadConfig,
   machinesFileOf,
   meshOptions,
+  tomcatFactsOf,
 } from "@session-mesh/sidecar";
 import type { Check, DoctorTarget } from "session-mesh/command";
 import { beginLine, findLocalNodes, hostPort } from "session-mesh/internal";
@@ -26,6 +27,7 @@ import { reviewTomcats } from "../tomcat/install/review.js";
 import { realOf } from "../tomcat/local/running-tomcat.js";
 import { sharedLoginChecks } from "../tomcat/shared-logins.js";
 import { readUnit, type Unit, UNIT } from "../host/unit.js";
+import { checksOfTomcats } from "./application-checks.js";
 import { memoryChecks } from "./memory.js";
 
 const ok = (text: string): Check => ({ result: "ok", text });
@@ -55,7 +57,7 @@ export async function examine(
   machinesFileOf(config, () => {})?.refuseRetired();
   return {
     options: await meshOptions({ ...config, seeds: addressesToCheck(config, log) }, log),
-    tomcats,
+    applications: checksOfTomcats(tomcats),
     checks: async (isRunning) => [
       ...(user ? [ok(`These checks ran as the user ${user}.`)] : []),
       ...memoryChecks(unit !== undefined),
@@ -74,9 +76,9 @@ async function loadedJars(): Promise<(base: string) => string[]> {
   // Without a report, the files are still compared.
   const { nodes } = await findLocalNodes().catch(() => ({ nodes: [] }));
   return (base) =>
-    nodes.flatMap(({ report: { applications, tomcatFacts = [] } }) => {
-      const its = tomcatFacts.filter(({ catalinaBase }) => realOf(catalinaBase) === base);
-      return (applications ?? [])
+    nodes.flatMap(({ report }) => {
+      const its = tomcatFactsOf(report).filter(({ catalinaBase }) => realOf(catalinaBase) === base);
+      return (report.applications ?? [])
         .filter(({ state }) => state === "serving")
         .filter(({ name, tomcat }) => its.some((it) => it.name === name && it.tomcat === tomcat))
         .map(({ jar }) => jar);

@@ -1,6 +1,11 @@
 /** Waits until a host of the site may be taken out, and words what stands in the way. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Clearance, clearanceOf, type Obstacle, type Situation } from "session-mesh/internal";
+import {
+  type Clearance,
+  clearanceOf,
+  type Obstacle,
+  type Situation,
+} from "../tomcat/clearance/clearance.js";
 
 const POLL_MS = 1_000;
 

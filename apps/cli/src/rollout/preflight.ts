@@ -3,16 +3,9 @@
  * host is known to refuse. Each host still decides for itself at its turn.
  */
 import { lookup } from "node:dns/promises";
-import {
-  askCluster,
-  type ClusterReport,
-  clusterStateOf,
-  findLocalNodes,
-  type Obstacle,
-  placeOf,
-  type Situation,
-  situationOf,
-} from "session-mesh/internal";
+import { askCluster, type ClusterReport, findLocalNodes, placeOf } from "session-mesh/internal";
+import type { Obstacle, Situation } from "../tomcat/clearance/clearance.js";
+import { clusterStateOf, situationOf } from "../tomcat/clearance/servers.js";
 import { awaitTurn, textOf } from "./obstacles.js";
 import { addressOf } from "./ssh.js";
 import { Stop } from "./progress.js";

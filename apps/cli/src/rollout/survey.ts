@@ -1,5 +1,5 @@
 /** Asks a host over HTTP whether it serves. curl knows the system's certificate authorities. */
-import type { Server, Situation } from "session-mesh/internal";
+import type { Server, Situation } from "../tomcat/clearance/clearance.js";
 import { readRollFacts, ROLL_HEADER, type RollFacts } from "../tomcat/release/roll-facts.js";
 import { addressOf, bracketed, NOT_FOUND, run } from "./ssh.js";
 import { Stop } from "./progress.js";

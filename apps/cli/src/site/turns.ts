@@ -1,6 +1,6 @@
 /** One host's turn to restart: only while the site can do without it, and over when it serves again. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Situation } from "session-mesh/internal";
+import type { Situation } from "../tomcat/clearance/clearance.js";
 import { awaitTurn, textOf } from "../rollout/obstacles.js";
 import { Stop } from "../rollout/progress.js";
 import { type Before, findingsAfter, isStarting } from "../rollout/roll-checks.js";

@@ -1,4 +1,5 @@
 /** Compares a Tomcat's applications with those of the same names that other Tomcats report. */
+import { tomcatFactsOf } from "@session-mesh/sidecar";
 import {
   type ApplicationRow,
   applicationRows,
@@ -105,8 +106,8 @@ async function reportedBesides(base: string): Promise<ApplicationRow[]> {
   const { nodes } = await findLocalNodes();
   const sidecar = nodes.find(({ report }) => report.applications);
   if (!sidecar) return [];
-  const { node, tomcatFacts = [] } = sidecar.report;
-  const siblings = tomcatFacts
+  const { node } = sidecar.report;
+  const siblings = tomcatFactsOf(sidecar.report)
     .filter(({ catalinaBase }) => realOf(catalinaBase) !== base)
     .map(({ name, catalinaBase, keys }): ApplicationRow => ({
       name,

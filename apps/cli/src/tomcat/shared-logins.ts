@@ -1,6 +1,7 @@
 /** Finds two Tomcats of this machine that store an application's sessions under the same name. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { tomcatFactsOf } from "@session-mesh/sidecar";
 import type { Check } from "session-mesh/command";
 import { findLocalNodes } from "session-mesh/internal";
 import { errorMessage } from "../errors.js";
@@ -93,7 +94,7 @@ const nameOf = ({ facts: [told], properties }: RunningTomcat): string =>
 /** One that runs is known by its report, and any other by its files. */
 async function connectedInstances(except?: string): Promise<Instance[]> {
   const { nodes } = await findLocalNodes().catch(() => ({ nodes: [] }));
-  const reported = nodes.flatMap(({ report }) => report.tomcatFacts ?? []);
+  const reported = nodes.flatMap(({ report }) => tomcatFactsOf(report));
   const bases = [...findBases(), ...recordedBases(), ...reported.map((each) => each.catalinaBase)];
   return [...new Set(bases.map(realOf))].flatMap((base) => {
     if (base === except) return [];

@@ -7,7 +7,7 @@ import { isLoopbackAddress } from "../values/addresses.js";
 import { REFUSAL_REMEDIES } from "../messages/log-lines.js";
 import { deriveNamingKeys } from "../transports/naming-keys.js";
 import { beginLine, duration } from "../messages/finding.js";
-import { applicationRows } from "../health/tomcat/application-view.js";
+import type { ClusterReport } from "../health/cluster-view.js";
 import type { NodeReport } from "../health/node-report.js";
 import { lookupFailure } from "../health/peer-problems.js";
 import { checkManifest } from "../storage/manifest.js";
@@ -30,7 +30,6 @@ import {
 import { createCredentials } from "../transports/handshake.js";
 import { nodeCrypto } from "../transports/node-crypto.js";
 import { createWebSocketTransport } from "../transports/ws.js";
-import { applicationChecks } from "./application-checks.js";
 import { findLocalNodes } from "./node-client.js";
 import { type Check, counted, EXIT, type Outcome } from "./output.js";
 import { askCluster, problemLine } from "./status.js";
@@ -48,11 +47,17 @@ const LINGER_MS: Millis = 2_500;
 
 export type { Check };
 
+/** The checks of the app servers that should report to a sidecar. */
+export interface ApplicationChecks {
+  ofRunning(report: NodeReport, cluster: ClusterReport): Check[];
+  /** `stuck` describes a local node that does not answer, which may be this one. */
+  ofStopped(stuck: string | undefined): Check[];
+}
+
 /** A node to examine. */
 export interface DoctorTarget {
   readonly options: MeshOptions;
-  /** The CATALINA_BASE of each Tomcat that should report to it. */
-  readonly tomcats?: readonly string[];
+  readonly applications?: ApplicationChecks;
   /** The checks of the program around the node, which may be running. */
   checks?(isRunning: boolean): Promise<Check[]>;
 }
@@ -70,7 +75,7 @@ export async function doctor(read: () => Promise<DoctorTarget>, waitMs: Millis):
     return { ...outcomeOf(lines.map((text) => ({ result: "failed", text }))), code: EXIT.usage };
   }
   const examination = new Examination(options);
-  const ofNetwork = await examination.run(waitMs, target.tomcats ?? []);
+  const ofNetwork = await examination.run(waitMs, target.applications);
   // A hung disk must not keep the other results back.
   const hung = { result: "failed", text: "The storage does not answer. Check its disk." } as const;
   const ofStorage = checkStorage(options);
@@ -147,7 +152,7 @@ class Examination {
     };
   }
 
-  async run(waitMs: Millis, tomcats: readonly string[]): Promise<Check[]> {
+  async run(waitMs: Millis, applications: ApplicationChecks | undefined): Promise<Check[]> {
     const dialBack = new DialBack(this.#endpoint);
     const identify = (): Identity => ({
       address: this.#address,
@@ -177,26 +182,18 @@ class Examination {
     } finally {
       await links.closeAll("checked");
     }
-    return [...this.#checks, ...(await this.#problemsOfOwnNode(tomcats))];
+    return [...this.#checks, ...(await this.#problemsOfOwnNode(applications))];
   }
 
   /** If the node that this file configures is running, its problems fail the examination. */
-  async #problemsOfOwnNode(tomcats: readonly string[]): Promise<Check[]> {
+  async #problemsOfOwnNode(applications: ApplicationChecks | undefined): Promise<Check[]> {
     // An unusable control folder matters only if the node is known to run.
     const local = await findLocalNodes().catch((error: Error) => {
       if (this.isRunning) throw error;
       return NO_NODES;
     });
     const named = this.#namedIn(local);
-    if (!this.isRunning && !named) {
-      const stuck = stuckNode(local);
-      return tomcats.map((base) => ({
-        result: "warning",
-        text: stuck
-          ? `The Tomcat in ${base} may not be connected. ${stuck}`
-          : `The Tomcat in ${base} is not connected, because this sidecar does not run.`,
-      }));
-    }
+    if (!this.isRunning && !named) return applications?.ofStopped(stuckNode(local)) ?? [];
     const own =
       (this.isRunning && local.nodes.find(({ report }) => addressOf(report) === this.#address)) ||
       named;
@@ -215,9 +212,7 @@ class Examination {
     }));
     if (checks.length === 0)
       checks.push({ result: "ok", text: "The running node has no problem." });
-    const { node, tomcatFacts: facts = [] } = own.report;
-    const rows = applicationRows(cluster);
-    const ofApplications = applicationChecks({ node, rows, facts, tomcats });
+    const ofApplications = applications?.ofRunning(own.report, cluster) ?? [];
     return [...this.#compareAddress(own.report), ...checks, ...ofApplications];
   }
 

@@ -12,7 +12,7 @@ import { helpOf, overview } from "./line/help.js";
 import { findCommand, hasFlag, type CommandLookup, parse, unknownCommand } from "./line/parse.js";
 import { CommandError, EXIT, type Outcome, printable, usageError } from "./output.js";
 
-export type { Check, DoctorTarget } from "./doctor.js";
+export type { ApplicationChecks, Check, DoctorTarget } from "./doctor.js";
 export type { GivenByRow, SidecarTable } from "./line/command.js";
 export { FLAGS as LIBRARY_FLAGS } from "./line/flags.js";
 export { CommandError, EXIT } from "./output.js";
@@ -59,7 +59,8 @@ export async function runCommand(args: readonly string[], sidecar?: Sidecar): Pr
 
 /** Whether the sidecar's binary, where it is installed too, knows more about this command line. */
 export function prefersSidecar(args: readonly string[]): boolean {
-  const { command } = findCommand(allCommands(), args);
+  const { command, rest } = findCommand(allCommands(), args);
+  if (command?.name === "status") return hasFlag(rest, "--json");
   return !command || command.needsSidecar === true || command.name === "doctor";
 }
 

@@ -9,7 +9,6 @@ import {
   servesEverywhere,
   servletNotes,
 } from "../health/tomcat/application-view.js";
-import { clusterStateOf, servedOnlyBy } from "../health/tomcat/servers.js";
 import type { ClusterReport } from "../health/cluster-view.js";
 import { verdictOf } from "../health/verdict.js";
 import { duration, type Problem } from "../messages/finding.js";
@@ -17,6 +16,9 @@ import { ask, localNodes, type Target } from "./node-client.js";
 import { CommandError, EXIT, type Outcome, printable, table } from "./output.js";
 
 const RETRY_MS: Millis = 500;
+
+/** The fields that the sidecar's binary adds to the JSON. */
+export type MoreJson = (cluster: ClusterReport) => object;
 
 /** Asks until all is well or the time is over. What it waits for goes to standard error. */
 export async function awaitWell(look: () => Promise<Outcome>, waitMs: Millis): Promise<Outcome> {
@@ -47,12 +49,12 @@ export async function askCluster(target: Target): Promise<ClusterReport> {
 }
 
 /** Asks the first local node, and names local nodes that are frozen or outside its cluster. */
-export async function localStatus(application?: string): Promise<Outcome> {
+export async function localStatus(application?: string, moreJson?: MoreJson): Promise<Outcome> {
   const { nodes, frozen } = await localNodes();
   const first = nodes.reduce((a, b) => (b.report.members.length > a.report.members.length ? b : a));
   const known = new Set<string>(first.report.members.map(({ node }) => node));
   const others = nodes.map(({ report }) => report.node).filter((node) => !known.has(node));
-  const outcome = await status(first.target, application);
+  const outcome = await status(first.target, application, moreJson);
   const notes = frozen.map((pid) => errorMessage("SM_CLI_NODE_FROZEN", { pid }));
   if (others.length > 0) {
     notes.push(`On this machine but not in this cluster: ${others.join(", ")}. Ask with --node.`);
@@ -61,7 +63,11 @@ export async function localStatus(application?: string): Promise<Outcome> {
 }
 
 /** The cluster as one node sees it. If `application` is named, it must serve on every machine. */
-export async function status(target: Target, application?: string): Promise<Outcome> {
+export async function status(
+  target: Target,
+  application?: string,
+  moreJson?: MoreJson,
+): Promise<Outcome> {
   const cluster = await askCluster(target);
   const members = [...cluster.members].sort((a, b) => a.node.localeCompare(b.node));
   const verdict = verdictOf(cluster);
@@ -69,12 +75,11 @@ export async function status(target: Target, application?: string): Promise<Outc
   const { applications } = verdict;
   const unserved = application === undefined ? undefined : whyUnserved(applications, application);
   const headline = worst ?? unserved ?? verdict.headline;
-  const servedOnlyHere = servedOnlyBy(clusterStateOf(cluster), cluster.node);
   const guides = new Set(cluster.problems.map(({ id }) => `See docs/guides/MONITORING.md#${id}`));
   return {
     code: verdict.isWell && !unserved ? EXIT.ok : EXIT.problem,
     isWarning: verdict.hasWarning,
-    json: { headline, ...cluster, members, applications, servedOnlyHere },
+    json: { headline, ...cluster, members, applications, ...moreJson?.(cluster) },
     lines: [
       headline,
       "",

@@ -1,26 +1,27 @@
 /** `session-mesh sessions --users`. */
 import { plainText } from "@session-mesh/core";
 import { relativeText, timeText } from "../health/sessions/answer-text.js";
+import type { SealedLogin } from "../health/sessions/naming.js";
 import type { ListedUser, UserList } from "../health/sessions/user-list.js";
-import { userInSealed } from "../health/tomcat/user-names.js";
 import { ask, type Target } from "./node-client.js";
 import { counted, EXIT, type Outcome, table } from "./output.js";
 
 /** A longer name is cut in the table. JSON has all of it. */
 const NAME_LENGTH_MAX = 80;
 
-/** A sidecar never gets Tomcat's keys, so the command decrypts the names that need them. */
+/** Decrypts a user's name. A sidecar never gets the keys for that, so the command does it. */
+export type Unseal = (login: SealedLogin) => string | undefined;
+
 export async function listUsers(
   target: Target,
   application: string | undefined,
-  readKeys: () => readonly string[],
+  unseal: Unseal | undefined,
 ): Promise<Outcome> {
   const headers = { "x-session-application": encodeURIComponent(application ?? "") };
   const list = await ask<UserList>(target, "/users", { headers });
-  const keys = list.users.some(({ sealed }) => sealed) ? readKeys() : [];
   const users = list.users.map(({ sealed, ...row }) => ({
     ...row,
-    user: row.user ?? (sealed && userInSealed(sealed, keys)) ?? null,
+    user: row.user ?? (sealed && unseal?.(sealed)) ?? null,
   }));
   const json = { ...list, users };
   return { code: EXIT.ok, json, lines: linesOf(json, application), isWarning: !list.isComplete };

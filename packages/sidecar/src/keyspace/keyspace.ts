@@ -9,6 +9,7 @@ import type { AckResult, Mesh, Millis } from "session-mesh";
 import { type Finding, PARTITION_COUNT } from "session-mesh/internal";
 import { ExclusiveCommands } from "./exclusive/exclusive-commands.js";
 import { inSlices, type Steps } from "../runtime/slices.js";
+import { Applications } from "../tomcat/applications.js";
 import { Acknowledgements, DegradedWrites } from "./acknowledgements.js";
 import type { BlobRule } from "./blobs/blob.js";
 import { KeyCounter } from "./key-counter.js";
@@ -89,6 +90,7 @@ export class Keyspace {
   readonly mesh: Mesh;
   /** What the MESH.* commands work on. */
   readonly sessions: ManagerSessions;
+  readonly applications: Applications = new Applications();
   readonly exclusive: ExclusiveCommands;
   readonly keyCounter: KeyCounter;
   readonly watches: Watches = new Watches();

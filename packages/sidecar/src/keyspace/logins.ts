@@ -12,14 +12,12 @@
 import type { Millis } from "session-mesh";
 import {
   ALIASES_MAX,
-  isSealed,
   type Login,
   type NamedUser,
   unconfirmedMembers,
-  USER_HASH_LENGTH,
-  userInField,
   type Users,
 } from "session-mesh/internal";
+import { isSealed, USER_HASH_LENGTH, userInField } from "../tomcat/user-names.js";
 import type { Steps } from "../runtime/slices.js";
 import { type Field, type Key, NO_VALUE, RefusedWrite } from "./key.js";
 import type { MeshKey } from "./mesh-key.js";

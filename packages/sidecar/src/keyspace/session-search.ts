@@ -3,13 +3,13 @@ import type { SessionId } from "session-mesh";
 import {
   type Candidate,
   type NamedUser,
-  nameOfUser,
   type Naming,
   type Origin,
   PARTITION_COUNT,
   type Search,
   type SessionState,
 } from "session-mesh/internal";
+import { nameOfUser } from "../tomcat/user-names.js";
 import { inSlices, type Steps } from "../runtime/slices.js";
 import { Instances } from "./instances.js";
 import { dbOf, type KeyId, keyIdOf, MEMCACHED_DB, nameOf, SealedNames } from "./key.js";

@@ -38,13 +38,13 @@ const LIBRARY_LAYERS = `
 
 /** The folders of the sidecar, from the bottom up. */
 const SIDECAR_LAYERS = `
-  errors runtime keyspace protocols/reply protocols/listener protocols/lua protocols/resp protocols/memcached
-  host config daemon index`;
+  errors runtime tomcat keyspace protocols/reply protocols/listener protocols/lua protocols/resp
+  protocols/memcached host config daemon index`;
 
 /** The folders and files of the command, from the bottom up. */
 const CLI_LAYERS = `
   errors commands/flags commands/table host machine transfer
-  tomcat/local tomcat/install tomcat/release tomcat/keep tomcat rollout
+  tomcat/local tomcat/install tomcat/clearance tomcat/release tomcat/keep tomcat rollout
   site/stage site/steps site doctor commands cli main`;
 
 /** The folders and files of the visualizer, from the bottom up. */

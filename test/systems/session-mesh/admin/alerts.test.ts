@@ -5,6 +5,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { PROBLEM_IDS } from "../../../../packages/session-mesh/src/messages/finding.js";
+import { registerApplicationMetrics } from "../../../../packages/sidecar/src/tomcat/application-metrics.js";
+import { Applications } from "../../../../packages/sidecar/src/tomcat/applications.js";
 import { missing } from "../../../kit/processes/debian.js";
 import { startNode, tempFolder } from "../../../kit/index.js";
 import { alertOf, alertsFiredBy, NAMED_ALERTS, RULES } from "./alert-rules.js";
@@ -19,7 +21,8 @@ const queries = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr))
 
 test("rules and dashboard use only metrics that a node exports", async () => {
   const mesh = await startNode({});
-  const { origin } = await startAdmin(mesh);
+  const { admin, origin } = await startAdmin(mesh);
+  registerApplicationMetrics(admin.registry, new Applications());
   const exported = await (await fetch(`${origin}/metrics`)).text();
   const used = [read(RULES), ...queries].join().match(/session_mesh_\w+/g) ?? [];
   expect(used.length).toBeGreaterThan(queries.length);

@@ -1,6 +1,7 @@
 /** The steps of `setup` that change a host: `init` or `join`, and then `tomcat install`. */
 import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { tomcatFactsOf } from "@session-mesh/sidecar";
 import { askCluster, findLocalNodes } from "session-mesh/internal";
 import { say } from "../../host/changes.js";
 import { CONFIG_FILE, TOKEN_FILE } from "../../host/layout.js";
@@ -74,7 +75,7 @@ export async function connect(plan: Connection): Promise<void> {
 
 /** The seconds between health checks, if a stopping Tomcat could not wait for enough of them. */
 export async function slowChecks(): Promise<number | undefined> {
-  const facts = (await sidecarReport())?.tomcatFacts ?? [];
+  const facts = tomcatFactsOf(await sidecarReport());
   const slow = facts.find(
     ({ checkIntervalMs = 0, noticeMs }) => noticeMs && checkIntervalMs * 2 + 1_000 > noticeMs,
   );

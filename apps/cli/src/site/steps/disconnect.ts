@@ -1,4 +1,5 @@
 /** The steps of `remove` on one host. */
+import { tomcatFactsOf } from "@session-mesh/sidecar";
 import { say } from "../../host/changes.js";
 import { setupError } from "../../host/setup-error.js";
 import { disableService } from "../../machine/service.js";
@@ -17,7 +18,7 @@ export async function inspectRemoval(discardSessions: boolean): Promise<{ isConn
     .flatMap(findOverrides)
     .find(({ kind }) => kind === "mesh-manager");
   const known = usedBases();
-  const reported = (await sidecarReport())?.tomcatFacts ?? [];
+  const reported = tomcatFactsOf(await sidecarReport());
   const user = own?.file ?? reported.find((it) => !known.includes(realOf(it.catalinaBase)))?.name;
   if (user !== undefined) throw setupError("SM_SITE_STILL_USED", { user });
   for (const base of bases) {

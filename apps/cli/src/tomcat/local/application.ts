@@ -2,7 +2,7 @@
 import { existsSync, statSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import { basename, dirname, join, resolve } from "node:path";
-import type { TomcatFacts } from "session-mesh/internal";
+import type { TomcatFacts } from "@session-mesh/sidecar";
 import { SetupError, setupError } from "../../host/setup-error.js";
 import { entriesOf } from "./overrides.js";
 import { descendants, type Element } from "./xml.js";

@@ -1,7 +1,8 @@
 /** The Tomcat that a release is for: how it was started, and its files as it reads them. */
 import { closeSync, existsSync, fstatSync, openSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
-import { findLocalNodes, type TomcatFacts } from "session-mesh/internal";
+import { type TomcatFacts, tomcatFactsOf } from "@session-mesh/sidecar";
+import { findLocalNodes } from "session-mesh/internal";
 import { setupError } from "../../host/setup-error.js";
 import { accessForTomcat, findBase, FIRST_LOGIN_UID } from "./find.js";
 import { type Launch, launchOf, runningTomcats, type TomcatProcess, unitOf } from "./processes.js";
@@ -57,7 +58,7 @@ export async function findRunningTomcat(
   // A sidecar that cannot be asked must not keep a forced deploy from repairing a site.
   const { nodes } = await findLocalNodes().catch(() => ({ nodes: [] }));
   const facts = nodes
-    .flatMap(({ report }) => report.tomcatFacts ?? [])
+    .flatMap(({ report }) => tomcatFactsOf(report))
     .filter(({ catalinaBase }) => realOf(catalinaBase) === base);
   return { base, launch, properties, facts };
 }

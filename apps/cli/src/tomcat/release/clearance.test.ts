@@ -1,12 +1,7 @@
-import {
-  type ApplicationRow,
-  clearanceOf,
-  type ClusterState,
-  isLastTomcat,
-  type Situation,
-  situationOf,
-} from "session-mesh/internal";
+import type { ApplicationRow } from "session-mesh/internal";
 import { expect, test } from "vitest";
+import { type ClusterState, isLastTomcat, situationOf } from "../clearance/servers.js";
+import { clearanceOf, type Situation } from "../clearance/clearance.js";
 import { awaitBalancer, awaitClearance } from "./clearance.js";
 
 /**

@@ -1,17 +1,14 @@
 /** Asks the local sidecar whether this Tomcat may be taken out, and waits if that can help. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { tomcatFactsOf } from "@session-mesh/sidecar";
+import { askCluster, findLocalNodes } from "session-mesh/internal";
 import {
-  askCluster,
-  clearanceOf,
   type ClusterState,
   clusterStateOf,
-  findLocalNodes,
-  type Obstacle,
   type Place,
-  type Server,
-  type Situation,
   situationOf,
-} from "session-mesh/internal";
+} from "../clearance/servers.js";
+import { clearanceOf, type Obstacle, type Server, type Situation } from "../clearance/clearance.js";
 import { say } from "../../host/changes.js";
 import { setupError } from "../../host/setup-error.js";
 import { type Application, nameInMesh } from "../local/application.js";
@@ -27,7 +24,7 @@ export async function askClusterState(
   const name = app.facts?.name ?? nameInMesh(app);
   const { nodes } = await findLocalNodes();
   const factsIn = ({ report }: (typeof nodes)[number]) =>
-    report.tomcatFacts?.find((each) => realOf(each.catalinaBase) === app.tomcat.base);
+    tomcatFactsOf(report).find((each) => realOf(each.catalinaBase) === app.tomcat.base);
   const node =
     nodes.find(factsIn) ??
     nodes.find(({ report }) => report.applications?.some((each) => each.name === name));
@@ -45,7 +42,7 @@ export async function requireSubstitutes(
 ): Promise<void> {
   const { nodes } = await findLocalNodes();
   for (const { target, report } of nodes) {
-    const own = report.tomcatFacts?.filter((each) => realOf(each.catalinaBase) === base) ?? [];
+    const own = tomcatFactsOf(report).filter((each) => realOf(each.catalinaBase) === base);
     for (const { name, tomcat } of own) {
       const place = { name, node: report.node, ...(tomcat && { tomcat }) };
       const poll = async (): Promise<Situation | undefined> => {

@@ -1,5 +1,6 @@
-import type { Answers, ClusterState } from "session-mesh/internal";
+import type { Answers } from "session-mesh/internal";
 import { expect, test } from "vitest";
+import type { ClusterState } from "../clearance/servers.js";
 import { Judge, sightingOf } from "./judge.js";
 
 const TICK_MS = 100;

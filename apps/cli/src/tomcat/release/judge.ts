@@ -11,14 +11,13 @@
  */
 import {
   type Answers,
-  type ClusterState,
   haveSessionsFailed,
-  type Place,
   placeOf,
   shareOf,
   type Tally,
   TOLERATED_SHARE,
 } from "session-mesh/internal";
+import type { ClusterState, Place } from "../clearance/servers.js";
 import { setupError } from "../../host/setup-error.js";
 
 /** A release may fail this many times as often as the one that it replaces. */

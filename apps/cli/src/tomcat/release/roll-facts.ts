@@ -1,5 +1,7 @@
 /** Reads what the readiness route tells a request that has the header `Session-Mesh-Roll`. */
-import { BALANCER_VERDICTS, CHECKERS, type Server } from "session-mesh/internal";
+import { BALANCER_VERDICTS } from "@session-mesh/sidecar";
+import { CHECKERS } from "session-mesh/internal";
+import type { Server } from "../clearance/clearance.js";
 
 export const ROLL_HEADER = "session-mesh-roll";
 

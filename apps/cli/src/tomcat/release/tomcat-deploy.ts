@@ -2,7 +2,9 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { isLastTomcat, placeOf, type Situation, situationOf } from "session-mesh/internal";
+import { placeOf } from "session-mesh/internal";
+import type { Situation } from "../clearance/clearance.js";
+import { isLastTomcat, situationOf } from "../clearance/servers.js";
 import { say } from "../../host/changes.js";
 import { catchInterrupts } from "../../host/interrupts.js";
 import { setupError } from "../../host/setup-error.js";

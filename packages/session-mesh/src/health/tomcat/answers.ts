@@ -25,18 +25,6 @@ export interface Answers extends Tally {
 
 export const shareOf = ({ count, failed }: Tally): number => (count > 0 ? failed / count : 0);
 
-/** Reads the jar's fact, such as `5000 12 1000 4 77:350 2041:20`. */
-export function readAnswers(text: string): Answers | undefined {
-  const match = /^(\d{1,15}) (\d{1,15}) (\d{1,9}) (\d{1,9})((?: \d{1,9}:\d{1,15}){0,3})/.exec(text);
-  if (!match) return undefined;
-  const [count = 0, failed = 0, recentCount = 0, recentFailed = 0] = match.slice(1, 5).map(Number);
-  const failedSessions = [...match[5]!.matchAll(/(\d+):(\d+)/g)].map(([, tag, agoMs]) => ({
-    tag: Number(tag),
-    agoMs: Number(agoMs),
-  }));
-  return { count, failed, recent: { count: recentCount, failed: recentFailed }, failedSessions };
-}
-
 /** Whether enough different sessions have failed on these Tomcats within the last `ms`. */
 export function haveSessionsFailed(all: readonly Answers[], ms: Millis): boolean {
   const failed = all.flatMap(({ failedSessions }) => failedSessions);

@@ -2,9 +2,8 @@
 import type { Millis } from "@session-mesh/core";
 import { byCause, type Finding, finding, problemOf } from "../../messages/finding.js";
 import { type ApplicationRow, applicationRows, placeOf, placesOf } from "./application-view.js";
-import { hasEnded } from "./applications.js";
+import { hasEnded, type TomcatKeys } from "./application.js";
 import type { ClusterReport } from "../cluster-view.js";
-import type { TomcatKeys } from "./tomcat-facts.js";
 
 /** Whether users can move both ways. That holds in each step of a key change. */
 export function areCompatible(a: TomcatKeys, b: TomcatKeys): boolean {

@@ -7,16 +7,14 @@
  *   MESH.NAMESAKE keyPrefix catalinaBase displayName [file]...
  */
 import {
-  APPLICATION_STATES,
   applicationRows,
   type AttributeCount,
-  BALANCER_VERDICTS,
   CHECKERS,
   incompatibleWith,
   placesOf,
-  readAnswers,
-  type TomcatFacts,
 } from "session-mesh/internal";
+import { BALANCER_VERDICTS, readAnswers, type TomcatFacts } from "../../../tomcat/tomcat-facts.js";
+import { APPLICATION_STATES } from "../../../tomcat/applications.js";
 import {
   array,
   bulk,
@@ -29,6 +27,7 @@ import {
   SYNTAX_ERROR,
   ZERO,
 } from "../../reply.js";
+import { namesakesIn, namesakesOfPeers } from "../../../tomcat/namesakes.js";
 import { type Command, command, type CommandContext } from "../command.js";
 import { FINGERPRINT, fingerprintOf, scopeOf, strangerTo } from "./fingerprint.js";
 import { parseNatural } from "./numbers.js";
@@ -60,7 +59,7 @@ function report(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
     if (count === undefined || (kind !== "LOCAL" && kind !== "UNREADABLE")) return SYNTAX_ERROR;
     (kind === "LOCAL" ? localAttributes : unreadableAttributes).push({ name: text(at + 1), count });
   }
-  const isHeard = keyspace.mesh.inspector.applications?.hear(text(1), {
+  const isHeard = keyspace.applications.hear(text(1), {
     name: text(2),
     state,
     ...(isRemoved && { isRemoved }),
@@ -126,8 +125,8 @@ function facts(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
         : { digests: digests.match(/\w+/g) ?? [], isRequired: text("keyRequired") === "true" },
   };
   const [, instance = ""] = words;
-  const { applications } = keyspace.mesh.inspector;
-  if (!applications?.hearFacts(instance, told))
+  const { applications } = keyspace;
+  if (!applications.hearFacts(instance, told))
     return error("ERR no such instance; send MESH.REPORT first");
   // A Tomcat that restarts forgets that its health checks have stopped, and a roll asks only Tomcat.
   return applications.isUnchecked(instance) ? simple("UNCHECKED") : OK;
@@ -150,9 +149,12 @@ async function namesake(args: readonly Buffer[], { keyspace }: CommandContext): 
   const listed = args.length > 4 + FILES_MAX ? [] : args.slice(4);
   const files = listed.map((each) => each.toString("utf8", 0, TEXT_BYTES_MAX));
   const fingerprint = fingerprintOf(keyPrefix, text(3, TEXT_BYTES_MAX), files);
-  const { mesh } = keyspace;
-  const peers = mesh.health().members.flatMap(({ node, isAnswering }) => (isAnswering ? node : []));
-  const running = await mesh.inspector.namesakes.besides(base, scopeOf(keyPrefix), peers);
+  const { mesh, applications } = keyspace;
+  const scope = scopeOf(keyPrefix);
+  const ofPeers = await namesakesOfPeers(mesh, scope);
+  // What runs in the asking Tomcat is a parallel version, or is being replaced.
+  const beside = applications.facts().filter(({ catalinaBase }) => catalinaBase !== base);
+  const running = [...namesakesIn(beside, mesh.node, scope), ...ofPeers];
   const stranger = strangerTo(fingerprint, running);
   return array([bulk(fingerprint), bulk(mesh.node), stranger ? bulk(placesOf([stranger])) : NULL]);
 }

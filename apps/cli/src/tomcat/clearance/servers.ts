@@ -1,12 +1,12 @@
 /** Turns what the sidecars know of an application into the servers that `clearanceOf` judges. */
-import type { Millis } from "@session-mesh/core";
-import type { ClusterReport } from "../cluster-view.js";
+import type { Millis } from "session-mesh";
 import {
   type ApplicationRow,
   applicationRows,
+  type ClusterReport,
   placeOf,
   UNCHECKED_MS_MIN,
-} from "./application-view.js";
+} from "session-mesh/internal";
 import { isLastServer, type Server, type Situation } from "./clearance.js";
 
 /** How many failed health checks make most load balancers take a server out. */

@@ -1,26 +1,9 @@
 /** Decides whether a server may be taken out. Every command that takes one out asks this. */
-import type { Millis } from "@session-mesh/core";
-
-/**
- * What a Tomcat concludes from HAProxy's health checks.
- *
- * - `alone`: only one server is in use.
- * - `backed`: the same, but a backup seems to stand by.
- * - `unused`: this server has no weight.
- */
-export const BALANCER_VERDICTS = ["alone", "backed", "unused"] as const;
-
-/**
- * Who sends a Tomcat's regular health checks. The kind that is most surely a balancer comes first.
- *
- * - `haproxy`: the checks have HAProxy's state.
- * - `nameless`: they have no User-Agent, as by default in HAProxy.
- * - `other`: another balancer, or a monitor.
- */
-export const CHECKERS = ["haproxy", "nameless", "other"] as const;
+import type { Millis } from "session-mesh";
+import { type Application, isOnlyMonitored } from "session-mesh/internal";
 
 /** One Tomcat, or one host of a roll. An absent field means that nothing is known. */
-export interface Server {
+export interface Server extends Pick<Application, "checker" | "balancer"> {
   readonly name: string;
   /**
    * - `serving`: it passes health checks.
@@ -32,8 +15,6 @@ export interface Server {
   /** It is out for a deploy of any application, and is expected back. */
   readonly isDeploying?: boolean | undefined;
   readonly checks?: "regular" | "stopped" | undefined;
-  readonly checker?: (typeof CHECKERS)[number] | undefined;
-  readonly balancer?: (typeof BALANCER_VERDICTS)[number] | undefined;
   /** Its sidecar has no peer, although the site has other sidecars. */
   readonly isIsolated?: boolean | undefined;
   /** A servlet has failed there that works on the server that is to be taken out. */
@@ -169,15 +150,6 @@ function isLeftOut(other: Server, beside: Server): boolean {
   if (other.checks === "stopped" && beside.checks === "regular") return true;
   if (isOnlyMonitored(other, beside)) return true;
   return other.balancer === "unused" && beside.balancer !== "unused";
-}
-
-/** Whether a server lacks the balancer's checks that another one gets, so its own are a monitor's. */
-export function isOnlyMonitored(
-  { checker }: Pick<Server, "checker">,
-  beside: Pick<Server, "checker">,
-): boolean {
-  if (!checker || !beside.checker) return false;
-  return CHECKERS.indexOf(checker) > CHECKERS.indexOf(beside.checker);
 }
 
 const namesOf = (servers: readonly Server[]): string[] => [

@@ -3,7 +3,7 @@
  * so each text in its fields is tried. No other text can match, so no other attribute is shown.
  */
 import { createDecipheriv, createHash, createHmac } from "node:crypto";
-import type { SealedLogin } from "../sessions/naming.js";
+import type { SealedLogin } from "session-mesh/internal";
 
 /** The length of a hashed name. */
 export const USER_HASH_LENGTH = 22;

@@ -2,16 +2,11 @@
  * The attributes in which one application may have lost changes. They outlast its Tomcat's
  * restart, because a slow request overlaps just before its Tomcat stops.
  */
-import type { Millis } from "@session-mesh/core";
+import type { Millis } from "session-mesh";
+import type { Overlap } from "session-mesh/internal";
 
 const KEPT_MS: Millis = 3_600_000;
 const NAMES_MAX = 8;
-
-/** An attribute that was saved over a session which another Tomcat had written meanwhile. */
-export interface Overlap {
-  readonly name: string;
-  readonly agoMs: Millis;
-}
 
 export class RecentOverlaps {
   #latest: readonly { readonly name: string; readonly atMs: Millis }[] = [];

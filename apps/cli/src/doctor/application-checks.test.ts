@@ -1,5 +1,5 @@
+import type { ApplicationRow } from "session-mesh/internal";
 import { expect, test } from "vitest";
-import type { ApplicationRow } from "../health/tomcat/application-view.js";
 import { applicationChecks } from "./application-checks.js";
 
 const keys = { digests: ["0123abcd"], isRequired: true };
@@ -23,7 +23,7 @@ test.each([
   ["a second Tomcat", { tomcats: ["/one", "/two"] }, /^warning .*\/two is not connected.*$/],
   ["a silent Tomcat", { rows: shop("unknown", "serving"), facts: [] }, /^warning .*not connected/],
   [
-    "a peer of 0.12",
+    "a peer that has not reported its keys",
     { rows: [...shop("serving"), { name: "/shop", node: "b", state: "serving" as const }] },
     /^untested Tomcat's keys were not compared on b\..*$/,
   ],

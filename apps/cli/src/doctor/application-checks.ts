@@ -1,17 +1,18 @@
 /** What `doctor` sees of this machine's Tomcats. The node is well despite them, so none fails. */
+import { type TomcatFacts, tomcatFactsOf } from "@session-mesh/sidecar";
+import type { ApplicationChecks, Check } from "session-mesh/command";
 import {
   type ApplicationRow,
+  applicationRows,
   applicationsText,
+  duration,
   failureNotes,
-  releaseNotes,
+  hasEnded,
   placeOf,
+  releaseNotes,
   servletNotes,
-} from "../health/tomcat/application-view.js";
-import { hasEnded } from "../health/tomcat/applications.js";
-import type { TomcatFacts } from "../health/tomcat/tomcat-facts.js";
-import { uncomparedNotes } from "../health/tomcat/tomcat-keys.js";
-import { duration } from "../messages/finding.js";
-import type { Check } from "./output.js";
+  uncomparedNotes,
+} from "session-mesh/internal";
 
 /** How many failed health checks most balancers need. */
 const FAILURES = 3;
@@ -38,6 +39,27 @@ interface CheckedMachine {
 }
 
 const warning = (text: string): Check => ({ result: "warning", text });
+
+/** `tomcats` has the CATALINA_BASE of each Tomcat that should report to the sidecar. */
+export function checksOfTomcats(tomcats: readonly string[]): ApplicationChecks {
+  return {
+    ofRunning: (report, cluster) =>
+      applicationChecks({
+        node: report.node,
+        rows: applicationRows(cluster),
+        facts: tomcatFactsOf(report),
+        tomcats,
+      }),
+    ofStopped: (stuck) =>
+      tomcats.map((base) =>
+        warning(
+          stuck
+            ? `The Tomcat in ${base} may not be connected. ${stuck}`
+            : `The Tomcat in ${base} is not connected, because this sidecar does not run.`,
+        ),
+      ),
+  };
+}
 
 export function applicationChecks({ node, rows, facts, tomcats }: CheckedMachine): Check[] {
   const own = rows.filter((row) => row.node === node && row.state !== "unknown");

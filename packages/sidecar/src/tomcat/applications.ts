@@ -1,14 +1,16 @@
 /** What the applications on this machine have told its sidecar. It is kept in memory only. */
-import { type Millis, plainText } from "@session-mesh/core";
-import { type Overlap, RecentOverlaps } from "./recent-overlaps.js";
+import type { Millis } from "session-mesh";
 import {
-  isLasting,
-  type Logins,
-  type NamedFacts,
-  shortName,
-  type TomcatFacts,
-  type TomcatKeys,
-} from "./tomcat-facts.js";
+  type Application,
+  type AttributeCount,
+  hasEnded,
+  type LocalApplications,
+  plainText,
+  REMOVED_MS,
+} from "session-mesh/internal";
+import { type Namesake, type NamesakeQuestion, namesakesIn } from "./namesakes.js";
+import { RecentOverlaps } from "./recent-overlaps.js";
+import { isLasting, type NamedFacts, shortName, type TomcatFacts } from "./tomcat-facts.js";
 
 /** The states that an application can report. */
 export const APPLICATION_STATES = ["starting", "serving", "draining", "failed", "gone"] as const;
@@ -17,9 +19,6 @@ export const APPLICATION_STATES = ["starting", "serving", "draining", "failed", 
 const SILENCE_MS: Millis = 10_000;
 const FORGOTTEN_MS: Millis = 86_400_000;
 
-/** A new WAR also removes its application, but for less than this. */
-export const REMOVED_MS: Millis = 30_000;
-
 const APPLICATIONS_MAX = 64;
 const TEXT_LENGTH_MAX = 100;
 const SERVLETS_MAX = 8;
@@ -27,56 +26,6 @@ const SERVLETS_MAX = 8;
 /** Names of attributes may come from users. The rarer ones are counted together. */
 const ATTRIBUTES_MAX = 16;
 const OTHERS = "(others)";
-
-/** How often something has happened to an attribute since the last deploy. */
-export interface AttributeCount {
-  readonly name: string;
-  readonly count: number;
-}
-
-/** One application in one app server. */
-export interface Application {
-  readonly name: string;
-  /** Which Tomcat runs it, by the end of its CATALINA_BASE. Only if the machine has several. */
-  readonly tomcat?: string;
-  readonly state: (typeof APPLICATION_STATES)[number];
-  /** Its Tomcat is replacing any application, or has done so within `noticeMs`. */
-  readonly isDeploying?: boolean;
-  /** That replacement has ended, so it no longer fails the health checks. */
-  readonly hasDeployed?: true;
-  /** The time since the last health check of its Tomcat, if regular ones have stopped. */
-  readonly uncheckedMs?: Millis;
-  /** The interval of those checks, while they are regular. */
-  readonly checkIntervalMs?: Millis;
-  readonly balancer?: TomcatFacts["balancer"];
-  readonly checker?: TomcatFacts["checker"];
-  readonly checksum?: TomcatFacts["checksum"];
-  readonly answers?: TomcatFacts["answers"];
-  /** Absent if its Tomcat has not reported them. */
-  readonly keys?: TomcatKeys | undefined;
-  /** How many saves since its start may have undone another Tomcat's change. */
-  readonly overlaps?: number;
-  /** The attributes of such saves in the last hour, the latest first. Absent if there are none. */
-  readonly overlapped?: readonly Overlap[];
-  /** The `load-on-startup` servlets that have not started. Absent if there are none. */
-  readonly failedServlets?: readonly string[];
-  /** Absent if its Tomcat has not reported it. */
-  readonly logins?: Logins;
-  /** These two lead from a session's id to its key. A jar of 0.20 does not report them. */
-  readonly keyPrefix?: string;
-  readonly route?: string;
-  /** It is gone because it was undeployed. */
-  readonly isRemoved?: true;
-  /** The release of the parallel version that gets the new visitors instead. */
-  readonly supersededBy?: string;
-  /** When it entered that state, by its node's clock. */
-  readonly sinceMs: Millis;
-  /** Empty if the application does not know it, like `jar`. */
-  readonly release: string;
-  readonly jar: string;
-  readonly localAttributes: readonly AttributeCount[];
-  readonly unreadableAttributes: readonly AttributeCount[];
-}
 
 interface ApplicationEntry {
   readonly overlapped: RecentOverlaps;
@@ -94,7 +43,7 @@ interface ApplicationEntry {
 }
 
 /** The latest report of each application. */
-export class Applications {
+export class Applications implements LocalApplications {
   readonly #entries = new Map<string, ApplicationEntry>();
 
   /**
@@ -208,6 +157,14 @@ export class Applications {
     });
   }
 
+  listWithin(lengthMax: number): Application[] {
+    return fitted(this.list(), lengthMax);
+  }
+
+  answer({ scope }: NamesakeQuestion, node: string): Namesake[] {
+    return namesakesIn(this.facts(), node, scope);
+  }
+
   #remembered(): ApplicationEntry[] {
     return [...this.#entries.values()].filter((entry) => silenceOf(entry) < FORGOTTEN_MS);
   }
@@ -239,13 +196,8 @@ function isSibling(ended: ApplicationEntry, running: ApplicationEntry): boolean 
   return isLasting(ended.base) && running.firstHeardAtMs <= ended.heardAtMs && !isUndeployed;
 }
 
-/** Whether it is known not to run. */
-export function hasEnded({ state }: { readonly state: string }): boolean {
-  return state === "failed" || state === "gone";
-}
-
 /** Shortens a list to so many characters of JSON: by attributes, details, and then applications. */
-export function fitted(applications: readonly Application[], lengthMax: number): Application[] {
+function fitted(applications: readonly Application[], lengthMax: number): Application[] {
   let list = [...applications];
   const isTooLong = (): boolean => JSON.stringify(list).length > lengthMax;
   for (const max of [4, 1, 0]) {

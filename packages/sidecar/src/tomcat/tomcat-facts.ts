@@ -1,22 +1,9 @@
 /** What only a running Tomcat knows of an application. Its paths stay on that machine. */
-import type { Millis } from "@session-mesh/core";
-import type { Answers } from "./answers.js";
-import type { Server } from "./clearance.js";
-import type { Overlap } from "./recent-overlaps.js";
+import type { Millis } from "session-mesh";
+import type { Answers, Application, Overlap, TomcatKeys } from "session-mesh/internal";
 
-/** The keys that a Manager has loaded from its `keyFile`. */
-export interface TomcatKeys {
-  /** A short hash of each key. Tomcat writes with the first key, and reads with all. */
-  readonly digests: readonly string[];
-  /** It seals sessions, or trusts only signed values, so its peers need the same key. */
-  readonly isRequired: boolean;
-}
-
-/**
- * Whether a Manager can tell the users of its sessions. If it cannot, "unseen" means that no session
- * there has had an attribute, which could hold a login.
- */
-export type Logins = "known" | "unknown" | "unseen";
+/** What a Tomcat can conclude from HAProxy's health checks. */
+export const BALANCER_VERDICTS = ["alone", "backed", "unused"] as const;
 
 /** Tomcat's user can report anything, so no path in it is trusted. */
 export interface TomcatFacts {
@@ -56,10 +43,9 @@ export interface TomcatFacts {
   readonly fastestCheckMs?: Millis | undefined;
   /** Since the last regular check, or 0 while they go on. Absent if there were none. */
   readonly uncheckedMs?: Millis | undefined;
-  readonly balancer?: Server["balancer"];
-  readonly checker?: Server["checker"];
-  /** The CRC-32 of its WAR. A jar of 0.20 reports neither this nor `answers`. */
-  readonly checksum?: string | undefined;
+  readonly balancer?: Application["balancer"];
+  readonly checker?: Application["checker"];
+  readonly checksum?: Application["checksum"];
   readonly answers?: Answers | undefined;
   /** Whether any application of this Tomcat is being replaced. */
   readonly isDeploying?: boolean | undefined;
@@ -76,7 +62,7 @@ export interface TomcatFacts {
   /** The `load-on-startup` servlets that have not started. */
   readonly failedServlets?: readonly string[];
   /** Absent until the Manager has started. */
-  readonly logins?: Logins | undefined;
+  readonly logins?: Application["logins"];
   /** Absent until the Manager has started. */
   readonly keys?: TomcatKeys | undefined;
 }
@@ -86,6 +72,25 @@ export interface NamedFacts extends TomcatFacts {
   /** As in the application's report, like `tomcat`. */
   readonly name: string;
   readonly tomcat?: string;
+}
+
+/** The facts in a node's answer to `/status`. Only a sidecar's control socket gives them. */
+export function tomcatFactsOf(
+  report: { readonly node: string; readonly tomcatFacts?: readonly NamedFacts[] } | undefined,
+): readonly NamedFacts[] {
+  return report?.tomcatFacts ?? [];
+}
+
+/** Reads the jar's fact, such as `5000 12 1000 4 77:350 2041:20`. */
+export function readAnswers(text: string): Answers | undefined {
+  const match = /^(\d{1,15}) (\d{1,15}) (\d{1,9}) (\d{1,9})((?: \d{1,9}:\d{1,15}){0,3})/.exec(text);
+  if (!match) return undefined;
+  const [count = 0, failed = 0, recentCount = 0, recentFailed = 0] = match.slice(1, 5).map(Number);
+  const failedSessions = [...match[5]!.matchAll(/(\d+):(\d+)/g)].map(([, tag, agoMs]) => ({
+    tag: Number(tag),
+    agoMs: Number(agoMs),
+  }));
+  return { count, failed, recent: { count: recentCount, failed: recentFailed }, failedSessions };
 }
 
 /** Spring Boot makes a new base at each start: `tomcat.PORT.RANDOM`. */
