@@ -20,8 +20,7 @@
     # Another Tomcat on this host is no help, because it has the same sidecar. The row of a machine
     # that answers and lacks the application is `unknown`, like that of a machine that is off. A
     # connected Tomcat that has reported nothing may have any application, and a host that Ansible
-    # cannot reach may have such a Tomcat. A `bare` one has answered that it has none. The
-    # package of 0.19 lacks `servedOnlyHere`, so for its upgrade `serving` stands in.
+    # cannot reach may have such a Tomcat. A `bare` one has answered that it has none.
     session_mesh_alone: >-
       {%- set status = (session_mesh_now.stdout | default('', true) or '{}') | from_json -%}
       {%- set answering = status.members | default([]) | selectattr('report', 'defined') | list -%}
@@ -39,24 +38,16 @@
         else told | map(attribute='stdout') | map('from_json') | selectattr('node', 'defined') -%}
       {%- set unheard = connected | map(attribute='node') | reject('in', heard + bare) | list -%}
       {%- set names = [] -%}
-      {%- for own in rows if own.node == status.node and own.state == 'serving' -%}
+      {%- for own in rows if own.node == status.node and own.name in status.servedOnlyHere -%}
         {%- set known = [] -%}
-        {%- set serving = [] -%}
         {%- for row in rows if row.name == own.name and row.node != own.node -%}
           {%- if row.state != 'unknown' or row.node not in answering | map(attribute='node') | list
             or row.node in unheard
             or earlier | selectattr('name', 'eq', row.name) | selectattr('node', 'eq', row.node) | list -%}
             {%- set _ = known.append(row) -%}
           {%- endif -%}
-          {%- if row.state == 'serving' and row.node in ready
-            and (row.hasDeployed | default(false) or not row.isDeploying | default(false))
-            and (row.uncheckedMs is not defined or own.uncheckedMs is defined) -%}
-            {%- set _ = serving.append(row) -%}
-          {%- endif -%}
         {%- endfor -%}
-        {%- set is_last = own.name in status.servedOnlyHere if status.servedOnlyHere is defined
-          else not serving -%}
-        {%- if known and is_last -%}{%- set _ = names.append(own.name) -%}{%- endif -%}
+        {%- if known -%}{%- set _ = names.append(own.name) -%}{%- endif -%}
       {%- endfor -%}
       {{- names | unique | join(', ') -}}
   block:

@@ -4,7 +4,9 @@
  */
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { ApplicationRow } from "session-mesh/internal";
 import { describe, expect, test } from "vitest";
+import { servedOnlyBy } from "../../../apps/cli/src/tomcat/clearance/servers.js";
 import { freePort, Program, tempFolder } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
 import { writeTools } from "../../kit/sites/shipped-scripts.js";
@@ -24,6 +26,12 @@ const PLAY = `
 
 /** What `status --json` prints, with the Tomcats of /shop as `NODE STATE`. Absent members are off. */
 function statusOf(node: string, members: Record<string, boolean>, ...rows: (string | object)[]) {
+  const applications = rows.map((row) => ({
+    name: "/shop",
+    ...(typeof row === "string" ? { node: row.split(" ")[0], state: row.split(" ")[1] } : row),
+  })) as ApplicationRow[];
+  const answering = Object.keys(members);
+  const unready = answering.filter((name) => !members[name]);
   return {
     node,
     members: ["one", "two"].map((name) => ({
@@ -31,10 +39,8 @@ function statusOf(node: string, members: Record<string, boolean>, ...rows: (stri
       isSelf: name === node,
       ...(name in members && { report: { isReady: members[name] } }),
     })),
-    applications: rows.map((row) => ({
-      name: "/shop",
-      ...(typeof row === "string" ? { node: row.split(" ")[0], state: row.split(" ")[1] } : row),
-    })),
+    applications,
+    servedOnlyHere: servedOnlyBy({ rows: applications, answering, unready }, node),
   };
 }
 
@@ -137,12 +143,9 @@ describe.skipIf(isMissing)("an upgrade by Ansible", { timeout: 300_000 }, () => 
   const other = (more: object) => ({ node: "two", state: "serving", ...more });
   const lastIsOne = { one: [statusOf("one", READY, "one serving", "two gone")] };
 
-  test.each<[string, Record<string, boolean>, string | object]>([
+  test.each<[string, Record<string, boolean>, string]>([
     ["is gone", READY, "two gone"],
     ["is on a machine that is off", { one: true }, "two unknown"],
-    ["has a sidecar that is not ready", { one: true, two: false }, "two serving"],
-    ["is in a deploy", READY, other({ isDeploying: true })],
-    ["gets no more health checks", READY, other({ uncheckedMs: 60_000 })],
   ])("refuses if the other Tomcat %s", async (_, members, row) => {
     const one = [statusOf("one", members, "one serving", row)];
     expect(await upgrade("", { one })).toEqual({

@@ -121,7 +121,7 @@ test("does not wait out the time for an application that Tomcat reports as faile
   });
   const variables = { hosts: new URL(await listen(server)).host, page: "/ready?app=/shop" };
   expect(await roll("off", variables)).toMatch(/^1 .*has failed to start on \S+ Read Tomcat's log/);
-  expect(count).toBeLessThan(20);
+  expect(count).toBeLessThan(6);
 });
 
 test.each([
@@ -353,7 +353,7 @@ describe("with Tomcats that tell their state", () => {
     ["an application that has failed everywhere", [FAILED, FAILED]],
     ["an application that the command removes", [`${WELL} serving=2|${WELL}`, WELL]],
     ["a servlet that has always failed", [`${WELL} unloaded=2`, `${WELL} unloaded=2`]],
-    ["that servlet, in an upgrade from 0.18", [`${WELL}|${WELL} unloaded=2`, WELL]],
+    ["that servlet, if the command connects its Tomcat", [`${WELL}|${WELL} unloaded=2`, WELL]],
     [
       "a repair that leaves a servlet failed, as it is on the other host",
       [`${FAILED} loaded=3|${WELL} loaded=3 unloaded=2`, `${WELL} loaded=3 unloaded=2`],
