@@ -115,7 +115,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     );
     await two.run("systemctl start apache2");
     expect(await canMove(two, one.address, two.address)).toBe(true);
-    expect(output).toMatch(/health checks of \S+ have stopped.*SM_RELEASE_LAST_MACHINE/s);
+    expect(output).toMatch(/health checks have stopped on: \S+.*SM_RELEASE_LAST_MACHINE/s);
   });
 
   test("fails no request during the removal, and serves after it", async () => {

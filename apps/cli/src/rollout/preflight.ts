@@ -5,8 +5,9 @@
 import { lookup } from "node:dns/promises";
 import { askCluster, type ClusterReport, findLocalNodes, placeOf } from "session-mesh/internal";
 import type { Obstacle, Situation } from "../tomcat/clearance/clearance.js";
+import { textOf } from "../tomcat/clearance/obstacles.js";
 import { clusterStateOf, situationOf } from "../tomcat/clearance/servers.js";
-import { awaitTurn, textOf } from "./obstacles.js";
+import { awaitClearance } from "../tomcat/clearance/wait.js";
 import { addressOf } from "./ssh.js";
 import { Stop } from "./progress.js";
 import type { Site } from "./site-file.js";
@@ -44,7 +45,7 @@ export async function requireWholeSite(
     }
     return isAlone ? { here: situation.here, others: [] } : situation;
   };
-  const { obstacles } = await awaitTurn(look, false, (each) => !isBalancers(each));
+  const { obstacles } = await awaitClearance({ look, isAwaited: isBalancers });
   const obstacle = obstacles.find(isBalancers);
   if (obstacle) throw new Stop(`${textOf(obstacle)} To go on anyway, add --alone.`);
   return view.silent;

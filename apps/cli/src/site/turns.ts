@@ -1,12 +1,13 @@
 /** One host's turn to restart: only while the site can do without it, and over when it serves again. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Situation } from "../tomcat/clearance/clearance.js";
-import { awaitTurn, textOf } from "../rollout/obstacles.js";
 import { Stop } from "../rollout/progress.js";
 import { type Before, findingsAfter, isStarting } from "../rollout/roll-checks.js";
 import { PAUSE_SECONDS, type Site } from "../rollout/site-file.js";
 import { askHost, type HostState, namesApplication, questionOf } from "../rollout/survey.js";
 import { situationAt } from "../rollout/survey.js";
+import type { Situation } from "../tomcat/clearance/clearance.js";
+import { textOf } from "../tomcat/clearance/obstacles.js";
+import { awaitClearance } from "../tomcat/clearance/wait.js";
 import { WAIT_SECONDS } from "../tomcat/release/war-replacement.js";
 
 const POLL_MS = 1_000;
@@ -35,7 +36,7 @@ export async function requireClearance(
     if (unclear) throw new Stop(`${unclear.seen}. ${unclear.remedy}`);
     return { ...situationAt(host, states, later), holdsRequests: rules.holdsRequests };
   };
-  const [obstacle] = (await awaitTurn(look)).obstacles;
+  const [obstacle] = (await awaitClearance({ look })).obstacles;
   const down = states.filter(({ verdict }) => verdict !== "serves").map(({ seen }) => ` ${seen}.`);
   if (obstacle) throw new Stop(textOf(obstacle) + down.join(""));
   return beforeOf(site, host, later, states);

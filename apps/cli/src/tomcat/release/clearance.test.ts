@@ -1,8 +1,8 @@
 import type { ApplicationRow } from "session-mesh/internal";
 import { expect, test } from "vitest";
-import { type ClusterState, isLastTomcat, situationOf } from "../clearance/servers.js";
 import { clearanceOf, type Situation } from "../clearance/clearance.js";
-import { awaitBalancer, awaitClearance } from "./clearance.js";
+import { type ClusterState, isLastTomcat, situationOf } from "../clearance/servers.js";
+import { mayTakeOut } from "./clearance.js";
 
 /**
  * Each word is `NODE[.TOMCAT]:STATE[/APPLICATION]`, and the first is the Tomcat of the deploy. A
@@ -128,17 +128,16 @@ async function wait(
 ) {
   const [end, lines] = [new AbortController(), [] as string[]];
   let nowMs = 0;
-  const waiter = {
-    poll: async () => situationIn(states.find(([untilMs]) => nowMs < untilMs)![1]),
-    say: (line: string) => void lines.push(line),
+  const look = async () => situationIn(states.find(([untilMs]) => nowMs < untilMs)![1]);
+  const pace = {
     nowMs: () => nowMs,
-    async sleep(ms: number) {
-      nowMs += ms;
+    async pause() {
+      nowMs += 500;
       if (nowMs >= abortMs) end.abort();
     },
-    signal: end.signal,
   };
-  const result = await (isForced ? awaitBalancer(waiter) : awaitClearance(waiter, 120));
+  const tell = (line: string) => void lines.push(line);
+  const result = await mayTakeOut(look, { seconds: 120, signal: end.signal, isForced, tell, pace });
   return [result, nowMs, lines.join("\n")];
 }
 
@@ -179,7 +178,13 @@ test("after another deploy, it gives the balancer time to take that Tomcat back"
 test.each([
   [stateOf("a:serving b:off c:failed"), 0, "cannot reach the sidecar b,"],
   [stateOf("a:serving b:serving!"), 0, "on b or its sidecar is not ready"],
-  [ALONE, 30_000, "either this one or b is drained"],
+  [stateOf("a:serving b:serving", {}, { failedServlets: ["api"] }), 0, "A servlet that works on a"],
+  [
+    stateOf("a:serving b:serving", { checkIntervalMs: 2_000 }, { uncheckedMs: 9_000 }),
+    10_000,
+    "have stopped on: b.",
+  ],
+  [ALONE, 30_000, "uses only one of a b"],
 ])("a refusal names its cause: %#", async (state, tookMs, cause) => {
   expect(await wait([[Infinity, state]])).toEqual([false, tookMs, expect.stringContaining(cause)]);
 });
@@ -201,6 +206,6 @@ test.each([
       [Infinity, stateOf(site)],
     ];
     const said = tookMs > 0 ? "Waiting for the load balancer to use b." : "";
-    expect(await wait(states, Infinity, true)).toEqual([undefined, tookMs, said]);
+    expect(await wait(states, Infinity, true)).toEqual([true, tookMs, said]);
   },
 );

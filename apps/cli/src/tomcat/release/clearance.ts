@@ -1,21 +1,20 @@
 /** Asks the local sidecar whether this Tomcat may be taken out, and waits if that can help. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { tomcatFactsOf } from "@session-mesh/sidecar";
 import { askCluster, findLocalNodes } from "session-mesh/internal";
+import { say } from "../../host/changes.js";
+import { setupError } from "../../host/setup-error.js";
+import type { Obstacle, Server, Situation } from "../clearance/clearance.js";
+import { textOf } from "../clearance/obstacles.js";
 import {
   type ClusterState,
   clusterStateOf,
   type Place,
   situationOf,
 } from "../clearance/servers.js";
-import { clearanceOf, type Obstacle, type Server, type Situation } from "../clearance/clearance.js";
-import { say } from "../../host/changes.js";
-import { setupError } from "../../host/setup-error.js";
+import { awaitClearance, type Pace, SIDECAR_PACE, type Wait } from "../clearance/wait.js";
 import { type Application, nameInMesh } from "../local/application.js";
 import { realOf } from "../local/running-tomcat.js";
 import { WAIT_SECONDS } from "./war-replacement.js";
-
-const POLL_MS = 500;
 
 /** Returns undefined if no sidecar accessible to this user knows the application. */
 export async function askClusterState(
@@ -45,101 +44,69 @@ export async function requireSubstitutes(
     const own = tomcatFactsOf(report).filter((each) => realOf(each.catalinaBase) === base);
     for (const { name, tomcat } of own) {
       const place = { name, node: report.node, ...(tomcat && { tomcat }) };
-      const poll = async (): Promise<Situation | undefined> => {
+      const look = async (): Promise<Situation | undefined> => {
         // Without its sidecar, Tomcat serves no users, and a restart may be the repair.
         const cluster = await askCluster(target).catch(() => undefined);
         return cluster && situationOf(clusterStateOf(cluster), place);
       };
-      const isFree = await awaitClearance(waiterFor(poll, new AbortController().signal), seconds);
+      const isFree = await mayTakeOut(look, { seconds });
       if (!isFree) throw setupError("SM_RELEASE_LAST_RESTART", { app: name });
     }
   }
 }
 
-/** The polling, output and clock used while waiting for the other Tomcats. */
-export interface Waiter {
-  /** Undefined if nothing is known of the others. */
-  poll(): Promise<Situation | undefined>;
-  say(line: string): void;
-  nowMs(): number;
-  sleep(ms: number): Promise<void>;
-  readonly signal: AbortSignal;
+/** What the user has asked for. Tests replace the output and the pace. */
+interface Waiting extends Pick<Wait, "signal" | "isForced"> {
+  /** How long another deploy may take. */
+  readonly seconds: number;
+  readonly tell?: (line: string) => void;
+  readonly pace?: Pace;
 }
 
-export function waiterFor(poll: Waiter["poll"], signal: AbortSignal): Waiter {
-  return { poll, say, sleep, signal, nowMs: () => performance.now() };
-}
-
-/** Returns whether this Tomcat may be taken out. It waits up to `seconds` for other deploys. */
-export async function awaitClearance(waiter: Waiter, seconds: number): Promise<boolean> {
-  let [awaited, sinceMs] = ["", 0];
-  for (const beganAtMs = waiter.nowMs(); !waiter.signal.aborted; await waiter.sleep(POLL_MS)) {
-    const situation = await waiter.poll();
-    if (!situation) return true;
-    const nowMs = waiter.nowMs();
-    const [first] = clearanceOf(situation, { waitedMs: 0 }).obstacles;
-    if (!first) return true;
-    // The balancer's time to take a Tomcat back begins when that Tomcat's deploy has ended.
-    if (first.kind === "deploying") sinceMs = nowMs - beganAtMs;
-    const waitedMs = nowMs - beganAtMs - (first.kind === "deploying" ? 0 : sinceMs);
-    const { action, obstacles } = clearanceOf(situation, { waitedMs, deployMs: seconds * 1_000 });
-    if (action !== "wait") {
-      for (const line of obstacles.flatMap((each) => explain(each, situation))) waiter.say(line);
-      return false;
-    }
-    const names = first.causes.join(", ");
+/** Waits until this Tomcat may be taken out, and returns whether it may. If not, it says why. */
+export async function mayTakeOut(
+  look: Wait["look"],
+  { seconds, signal, isForced, tell = say, pace = SIDECAR_PACE }: Waiting,
+): Promise<boolean> {
+  let situation: Situation | undefined;
+  let told = "";
+  const onWait = ({ kind, causes }: Obstacle): void => {
     const line =
-      first.kind === "deploying"
-        ? `Waiting up to ${seconds} s for another deploy to end on ${names}.`
-        : waitingFor(first);
-    if (line !== awaited) waiter.say(line);
-    awaited = line;
-  }
+      kind === "deploying"
+        ? `Waiting up to ${seconds} s for another deploy to end on ${causes.join(", ")}.`
+        : `Waiting for the load balancer to use ${causes.join(", ")}.`;
+    if (line !== told) tell(line);
+    told = line;
+  };
+  const view = isForced ? forced(look) : { look: async () => (situation = await look()) };
+  const wait = { ...view, deployMs: seconds * 1_000, onWait, signal };
+  const { action, obstacles } = await awaitClearance(wait, pace);
+  if (isForced || action === "go") return true;
+  for (const line of obstacles.flatMap((each) => explain(each, situation!))) tell(line);
   return false;
 }
 
 /**
- * The only wait of a forced deploy. After a deploy on another Tomcat, HAProxy's word lags by several
- * checks. This Tomcat would count as the last, and keep its users while the release starts.
+ * What a forced deploy sees and waits for. After a deploy on another Tomcat, HAProxy's word lags by
+ * several checks. This Tomcat would count as the last, and keep its users while the release starts.
  */
-export async function awaitBalancer(waiter: Waiter): Promise<void> {
-  let hasSaid = false;
-  for (const beganAtMs = waiter.nowMs(); !waiter.signal.aborted; await waiter.sleep(POLL_MS)) {
-    // A sidecar that cannot be asked must not keep a forced deploy from repairing a site.
-    const situation = await waiter.poll().catch(() => undefined);
-    if (!situation) return;
-    const others = situation.others.map((each) => ({ ...each, isDeploying: false }));
-    const waitedMs = waiter.nowMs() - beganAtMs;
-    const { action, obstacles } = clearanceOf({ ...situation, others }, { waitedMs });
-    const drained = obstacles.find(({ kind }) => kind === "drained");
-    if (action !== "wait" || !drained) return;
-    if (!hasSaid) waiter.say(waitingFor(drained));
-    hasSaid = true;
-  }
+function forced(look: Wait["look"]): Wait {
+  return {
+    async look() {
+      // A sidecar that cannot be asked must not keep a forced deploy from repairing a site.
+      const situation = await look().catch(() => undefined);
+      const others = situation?.others.map((each) => ({ ...each, isDeploying: false })) ?? [];
+      return situation && { ...situation, others };
+    },
+    isAwaited: ({ kind }) => kind === "drained",
+  };
 }
 
-const waitingFor = ({ causes }: Obstacle): string =>
-  `Waiting for the load balancer to use ${causes.join(", ")}.`;
-
-function explain({ kind, causes }: Obstacle, { others }: Situation): string[] {
-  const names = causes.join(", ");
-  switch (kind) {
-    case "maintenance":
-      return causes.map(
-        (name) =>
-          `The health checks of ${name} have stopped, so the balancer sends it no users. Start its proxy, or end its maintenance.`,
-      );
-    case "drained":
-      return [
-        `HAProxy reports that it uses only one server, so either this one or ${names} is drained. End the drain, or pass --alone if this is the drained one. HAProxy shows a backup like a drained server, so also pass --alone if one of them is a backup.`,
-      ];
-    case "servlet":
-      return [
-        `A servlet that works here has failed on ${names}, which would get the users. Repair that Tomcat first, or deploy there first.`,
-      ];
-    default:
-      return others.flatMap(whyNotServing);
-  }
+/** The error that follows says that no other Tomcat serves. */
+function explain(obstacle: Obstacle, { others }: Situation): string[] {
+  if (obstacle.kind === "last" || obstacle.kind === "deploying")
+    return others.flatMap(whyNotServing);
+  return [textOf(obstacle).replace(/^./, (first) => first.toUpperCase())];
 }
 
 function whyNotServing({ name, state }: Server): string[] {

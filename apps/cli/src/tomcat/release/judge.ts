@@ -17,8 +17,8 @@ import {
   type Tally,
   TOLERATED_SHARE,
 } from "session-mesh/internal";
-import type { ClusterState, Place } from "../clearance/servers.js";
 import { setupError } from "../../host/setup-error.js";
+import type { ClusterState, Place } from "../clearance/servers.js";
 
 /** A release may fail this many times as often as the one that it replaces. */
 const FACTOR = 5;

@@ -3,11 +3,11 @@ import { existsSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { placeOf } from "session-mesh/internal";
-import type { Situation } from "../clearance/clearance.js";
-import { isLastTomcat, situationOf } from "../clearance/servers.js";
 import { say } from "../../host/changes.js";
 import { catchInterrupts } from "../../host/interrupts.js";
 import { setupError } from "../../host/setup-error.js";
+import type { Situation } from "../clearance/clearance.js";
+import { isLastTomcat, situationOf } from "../clearance/servers.js";
 import { appBasesOf, type Application, findApplication } from "../local/application.js";
 import { check, type CheckFlags, report, whyUnchecked } from "./check.js";
 import type { RestorableFile } from "./restorable-file.js";
@@ -22,7 +22,7 @@ import { fileAtRiskInOldVersion, type Layout, ReleaseFiles } from "./release-fil
 import { WarReplacement, type ReplacementFlags, WAIT_SECONDS } from "./war-replacement.js";
 import { findRunningTomcat } from "../local/running-tomcat.js";
 import type { CheckResult } from "./check-process.js";
-import { askClusterState, awaitBalancer, awaitClearance, waiterFor } from "./clearance.js";
+import { askClusterState, mayTakeOut } from "./clearance.js";
 import { appFlagOf, type Attempt, recordAttempt, releaseIn, sha256Of } from "./history.js";
 import { Judge, type Sighting, sightingOf } from "./judge.js";
 import { behindOf, errorCodeIn, lineOf, type Outcome } from "./outcome.js";
@@ -184,13 +184,12 @@ async function requireClearance(
   // If the page gives a server error already, a wait or a refusal protects no user.
   if (((page.before?.target ?? page.before)?.status ?? 0) >= 500) return;
   const holdsRequests = !flags.restart && app.facts?.checkIntervalMs === undefined;
-  const poll = async (): Promise<Situation | undefined> => {
+  const look = async (): Promise<Situation | undefined> => {
     const cluster = await askClusterState(app);
     return cluster && { ...situationOf(cluster.state, cluster.place), holdsRequests };
   };
-  const waiter = waiterFor(poll, signal);
-  if (flags.force) await awaitBalancer(waiter);
-  const isFree = flags.force || (await awaitClearance(waiter, flags.wait ?? WAIT_SECONDS));
+  const seconds = flags.wait ?? WAIT_SECONDS;
+  const isFree = await mayTakeOut(look, { seconds, signal, isForced: flags.force === true });
   if (signal.aborted) throw setupError("SM_RELEASE_INTERRUPTED", {});
   if (!isFree) throw setupError("SM_RELEASE_LAST_MACHINE", { app: app.name });
 }
