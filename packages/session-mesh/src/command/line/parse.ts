@@ -1,16 +1,13 @@
 /**
- * Reads a command line by the table. Node's `parseArgs` has no aliases, optional values or
- * suggestions, and a package that has them would be a dependency of every app.
+ * Reads a command line by the table, from the tokens of Node's `parseArgs`.
  *
  * No message repeats a value, because it may be a cookie or a password.
  */
+import { parseArgs, type ParseArgsConfig } from "node:util";
 import { CommandError, EXIT, usageError } from "../output.js";
 import type { Command, Flag } from "./command.js";
 import { readValue, secondsOf } from "./flags.js";
-
-/** A word that is shaped otherwise is hardly a mistyped name. */
-const NAME = /^-{0,2}[a-z][a-z._-]{0,39}$/i;
-const TYPING_ERRORS_MAX = 2;
+import { nearest, unknown } from "./suggestions.js";
 
 export interface CommandLookup {
   /** One command, or all whose names begin with the words that were understood. */
@@ -45,12 +42,22 @@ export function findCommand(commands: readonly Command[], args: readonly string[
 /** Puts `--` before a program that ends our flags, so that even its `--help` stays its own. */
 function separated(command: Command, args: readonly string[]): readonly string[] {
   if (!command.arguments.some(({ endsFlags }) => endsFlags)) return args;
-  for (let at = 0; at < args.length && args[at] !== "--"; at++) {
-    if (!args[at]!.startsWith("-")) return [...args.slice(0, at), "--", ...args.slice(at)];
-    const { flag, attached } = split(command, args[at]!);
-    if (flag?.value !== undefined && attached === undefined) at++;
+  const end = tokensOf(command, args).find(({ index }) => !/^-(?!-$)/.test(args[index] ?? ""));
+  return end?.kind === "positional" ? args.toSpliced(end.index, 0, "--") : args;
+}
+
+/**
+ * Not strict, because Node's messages repeat values, and it would refuse a value that begins with a
+ * dash. It has no optional values, so the token of such a flag has only one that is attached.
+ */
+function tokensOf({ flags }: Command, args: readonly string[]) {
+  const options: ParseArgsConfig["options"] = {};
+  for (const { name, alias = name, value, bare } of flags) {
+    const type = value === undefined || bare !== undefined ? "boolean" : "string";
+    if (alias.length === 2) options[name.slice(2)] = { type, short: alias.slice(1) };
+    else options[name.slice(2)] = options[alias.slice(2)] = { type };
   }
-  return args;
+  return parseArgs({ args: [...args], options, strict: false, tokens: true }).tokens;
 }
 
 export function unknownCommand({
@@ -81,21 +88,26 @@ export function parse(command: Command, args: readonly string[]): Record<string,
   for (const { key, isNegated, default: usual = isNegated } of command.flags) {
     if (usual !== undefined) given[key] = usual;
   }
-  const [words, rest] = [[] as string[], [...args]];
-  const programAt = command.arguments.findIndex(({ isProgram }) => isProgram);
-  for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
-    if (arg === "--") words.push(...rest.splice(0));
-    else if (arg === "-" || !arg.startsWith("-")) {
+  const words: string[] = [];
+  let programAt = command.arguments.findIndex(({ isProgram }) => isProgram);
+  let unread = 0;
+  for (const token of tokensOf(command, args)) {
+    if (token.index < unread) continue;
+    if (token.kind === "option-terminator") programAt = -1;
+    else if (token.kind === "positional") {
       // The second word of a text that lacks its quotes must not be run.
       if (words.length === programAt)
         throw invalid(command, "put -- before the command, and quotes around a text");
-      words.push(arg);
+      words.push(token.value);
     } else {
-      const { name, flag, attached } = split(command, arg);
-      if (!flag) throw unknownFlag(command, name);
-      const before = [...rest];
-      const value = takeValue(command, flag, attached, rest);
-      if (flag.isPassedOn) passedOn.push(arg, ...before.slice(0, before.length - rest.length));
+      const flag = flagOf(command, token.rawName);
+      if (!flag) throw unknownFlag(command, token.rawName);
+      const next = args[token.index + 1] ?? "";
+      const takesNext = flag.bare !== undefined && !token.inlineValue && isMeantAsDuration(next);
+      const written = takesNext ? { value: next, inlineValue: false } : token;
+      const value = valueOf(command, flag, written);
+      unread = token.index + (written.inlineValue === false ? 2 : 1);
+      if (flag.isPassedOn) passedOn.push(...args.slice(token.index, unread));
       if (flag.isSetting) settings.push([flag.key, value]);
       else given[flag.key] = flag.isList ? [given[flag.key] ?? [], value].flat() : value;
     }
@@ -103,33 +115,29 @@ export function parse(command: Command, args: readonly string[]): Record<string,
   return { ...given, ...readArguments(command, words) };
 }
 
-/** A value can be attached to its flag: `--config=FILE`, `-cFILE`. */
-function split({ flags }: Command, arg: string) {
-  const pattern = arg.startsWith("--") ? /^([^=]*)(?:=(.*))?$/s : /^(-.)(.+)?$/s;
-  const [, name = "", attached] = pattern.exec(arg) ?? [];
-  return { name, attached, flag: flags.find((each) => each.name === name || each.alias === name) };
+function flagOf({ flags }: Command, name: string): Flag | undefined {
+  return flags.find((each) => each.name === name || each.alias === name);
 }
 
-/** Removes the flag's value from `rest`, if it is there. */
-function takeValue(
+function valueOf(
   command: Command,
   flag: Flag,
-  attached: string | undefined,
-  rest: string[],
+  { value, inlineValue }: { value: string | undefined; inlineValue: boolean | undefined },
 ): unknown {
   if (flag.value === undefined) {
-    if (attached !== undefined) throw invalid(command, `${flag.name} takes no value`);
+    if (value !== undefined) throw invalid(command, `${flag.name} takes no value`);
     return !flag.isNegated;
   }
-  if (attached !== undefined) return readValue(flag, attached, command.example);
-  const [next] = rest;
-  if (flag.bare !== undefined && !isMeantAsDuration(next ?? "")) return flag.bare;
-  // The sidecar's commands have always taken any word for a value, as getopt does.
-  if (next === undefined || (!command.needsSidecar && split(command, next).flag)) {
+  if (value === undefined && flag.bare !== undefined) return flag.bare;
+  // The sidecar's commands take any word for a value, as getopt does.
+  if (value === undefined || (!inlineValue && !command.needsSidecar && isFlag(command, value)))
     throw invalid(command, `${flag.name} needs a value`);
-  }
-  rest.shift();
-  return readValue(flag, next, command.example);
+  return readValue(flag, value, command.example);
+}
+
+function isFlag(command: Command, word: string): boolean {
+  const [token] = tokensOf(command, [word]);
+  return token?.kind === "option" && flagOf(command, token.rawName) !== undefined;
 }
 
 /** `0` and `5x` are wrong durations, and must not be taken for the next argument. */
@@ -165,29 +173,4 @@ function unknownFlag(command: Command, name: string): CommandError {
 
 function invalid({ example }: Command, reason: string): CommandError {
   return usageError("SM_CLI_ARGUMENTS", { reason, example });
-}
-
-function unknown(kind: string, word: string, meant: string | undefined): string {
-  const quoted = NAME.test(word) ? ` '${word}'` : "";
-  return `unknown ${kind}${quoted}${meant ? `; did you mean '${meant}'?` : ""}`;
-}
-
-function nearest(word: string, names: readonly string[]): string | undefined {
-  if (word.length <= TYPING_ERRORS_MAX) return undefined;
-  const distances = names.map((name) => editDistance(word.toLowerCase(), name.toLowerCase()));
-  const least = Math.min(...distances);
-  return least <= TYPING_ERRORS_MAX ? names[distances.indexOf(least)] : undefined;
-}
-
-/** Levenshtein's distance, one row of the matrix at a time. */
-function editDistance(from: string, to: string): number {
-  let above = Array.from({ length: to.length + 1 }, (_, j) => j);
-  for (let i = 0; i < from.length; i++) {
-    const row = [i + 1];
-    for (let j = 0; j < to.length; j++) {
-      row.push(Math.min(row[j]! + 1, above[j + 1]! + 1, above[j]! + Number(from[i] !== to[j])));
-    }
-    above = row;
-  }
-  return above[to.length]!;
 }
