@@ -18,7 +18,7 @@ const SITES = {
     "Redisson's defaults": "Redisson, defaults",
     Redisson: "Redisson, in place",
   },
-  "Spring Boot": { "Spring Session": "Spring Session" },
+  "Spring Boot": { "Spring Session": "Spring with Redis" },
   Express: { "connect-redis": "connect-redis" },
 } as const;
 
