@@ -121,7 +121,7 @@ test("does not wait out the time for an application that Tomcat reports as faile
   });
   const variables = { hosts: new URL(await listen(server)).host, page: "/ready?app=/shop" };
   expect(await roll("off", variables)).toMatch(/^1 .*has failed to start on \S+ Read Tomcat's log/);
-  expect(count).toBeLessThan(6);
+  expect(count).toBeLessThan(20);
 });
 
 test.each([

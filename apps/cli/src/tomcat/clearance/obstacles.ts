@@ -9,11 +9,11 @@ export function textOf({ kind, server, causes }: Obstacle): string {
     case "deploying":
       return `only ${server} serves.`;
     case "servlet":
-      return `a servlet that works on ${server} has failed on ${names}, which would get its users. Repair that host first. If this command repairs it, begin there: list it first in hosts.`;
+      return `a servlet that works on ${server} has failed on ${names}, which would get its users. Repair that host first. If this command repairs it, begin there. A command for the whole site follows the order of hosts.`;
     case "partition":
       return `the sidecar has no peer on: ${names}. Users who move to another host can be logged out. Run session-mesh status there, and reconnect the sidecars.`;
     case "maintenance":
-      return `the load balancer checks only ${server}, so a restart there leaves the site without a server. The health checks have stopped on: ${names}. Start the proxy there, or end that maintenance first. If it has just ended, wait for a few health checks, and try again.`;
+      return `the load balancer checks only ${server}, so a restart there leaves the site without a server. The health checks have stopped on: ${names}. Start its proxy, or end its maintenance first. If it has just ended, wait for a few health checks, and try again.`;
     case "drained":
       return `HAProxy reports that it uses only one of ${server} ${names}, so a restart of that one leaves the site without a server. End the drain or the maintenance first. HAProxy shows a backup like a drained server, so you can go on if one of them is a backup, or if you take out only the drained one.`;
   }

@@ -106,7 +106,8 @@ function forced(look: Wait["look"]): Wait {
 function explain(obstacle: Obstacle, { others }: Situation): string[] {
   if (obstacle.kind === "last" || obstacle.kind === "deploying")
     return others.flatMap(whyNotServing);
-  return [textOf(obstacle).replace(/^./, (first) => first.toUpperCase())];
+  const text = textOf(obstacle).replace(/^./, (first) => first.toUpperCase());
+  return [obstacle.kind === "drained" ? `${text} To go on, pass --alone.` : text];
 }
 
 function whyNotServing({ name, state }: Server): string[] {
