@@ -11,13 +11,13 @@ function verdictWith(version: string) {
   return verdictOf({ node: "a", problems: [], vanished: [], members } as unknown as ClusterReport);
 }
 
-test.each(["0.18.0", "0.12.0"])("names a node of %s as too old", (version) => {
+test.each(["0.19.0", "0.12.0"])("names a node of %s as too old", (version) => {
   const { hasWarning, headline } = verdictWith(version);
   expect(hasWarning).toBe(true);
   expect(headline).toContain(`b runs ${version}, which is too old`);
 });
 
-test.each(["0.19.0", "0.100.0", "1.0.0"])("finds no problem in a node of %s", (version) => {
+test.each(["0.20.0", "0.100.0", "1.0.0"])("finds no problem in a node of %s", (version) => {
   const { hasWarning, headline } = verdictWith(version);
   expect(hasWarning).toBe(false);
   expect(headline).toMatch(/^No problem found/);
