@@ -43,7 +43,8 @@ test.each([
   await peer?.close({ drain: false });
 
   const seed = await startSeed();
-  const node = await start("own", { seeds: [seed.address] });
+  // The refusal must come before the node is ready alone, also on a busy machine.
+  const node = await start("own", { seeds: [seed.address], joinGraceMs: 3_000 });
   const isRefused = (): boolean => node.health().refusals.length > 0;
   await until("it is refused", isRefused);
   expect(node.readiness().ready).toBe(false);
