@@ -47,7 +47,8 @@ export class JavaRunner {
       }
       this.#passing.add(test);
       const { stdout } = junit(test, folder + delimiter + classPath);
-      const failed = /^Failures.*\n\s*JUnit Jupiter:(.*)/m.exec(stdout)?.[1];
+      // Failing tests can wait for so long that the run is ended before its summary.
+      const failed = /^JUnit Jupiter > (.*) :: FAILED/m.exec(stdout)?.[1];
       if (failed) return { status: "killed", detail: failed };
     }
     return { status: "SURVIVED", detail: `No test fails in ${tests.join(", ")}.` };
@@ -73,7 +74,7 @@ function junit(test: string, classPath: string) {
   const name = test.replace(/^.*\/java\/|\.java$/g, "").replaceAll("/", ".");
   const launcher = ["org.junit.platform.console.ConsoleLauncher", "execute", "--fail-if-no-tests"];
   const words = [...QUICK_JVM, "-ea", "-cp", classPath, ...launcher, "--select-class", name];
-  return spawnSync("java", words, {
+  return spawnSync("java", [...words, "--details=testfeed", "--disable-ansi-colors"], {
     cwd: join(ROOT, MODULE),
     encoding: "utf8",
     timeout: RUN_MS_MAX,
