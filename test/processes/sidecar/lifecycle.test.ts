@@ -60,7 +60,7 @@ describe("a starting sidecar", PATIENCE, () => {
     await run(2_000_000, "SET", "key", "1");
     const refused = withLifetime(3_000_000);
     await refused.exited;
-    expect(refused.stderr).toMatch(/`keys.lifetimeMs`.* 2000000\..*SM_CONFIG_LIFETIME_CHANGED/);
+    expect(refused.stderr).toMatch(/`keys.lifetimeMs`.* 2000000,.*SM_CONFIG_LIFETIME_CHANGED/);
     expect(await run(2_000_000, "GET", "key")).toBe("$1\r\n1\r\n");
   });
 
