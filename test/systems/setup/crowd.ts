@@ -59,7 +59,7 @@ export class Crowd {
       this.#requests += 1;
       this.#longestMs = Math.max(this.#longestMs, performance.now() - startMs);
       if (status !== 200) {
-        this.#harm.failed.push(`${new Date().toISOString()} ${status}`);
+        this.#harm.failed.push(`${new Date().toISOString()} ${status} ${text.slice(0, 300)}`);
         continue;
       }
       if (size > 0 && text === "1") this.#harm.logouts += 1;

@@ -55,11 +55,20 @@ export function whyNoPlainSite(): Promise<string | undefined> {
   return whyNoSite("/usr/sbin/sshd", "/usr/bin/sudo", "/usr/lib/apache2/modules/mod_jk.so");
 }
 
+const HAPROXY = ["/usr/sbin/haproxy", "-db", "-f"];
+
+/** In the namespace of the network's hub. */
+const BALANCER = "127.0.0.1:80";
+
+const startWithTest = (...words: string[]): Program =>
+  new Program("setpriv", ["--pdeathsig", "KILL", ...words]);
+
 export class PlainSite {
   readonly #scratch = scratchDirectory();
   readonly folder = this.#scratch.path;
   #site!: Site<SystemdServer>;
   readonly #balancers: Program[] = [];
+  #entrance: Program | undefined;
   #port = 0;
   /** What follows the name of each server in HAProxy's backend. */
   servers = ["10.0.0.1:80", "10.0.0.2:80"];
@@ -81,6 +90,7 @@ export class PlainSite {
     buildWars(this.folder, 2);
     execFileSync("ssh-keygen", ["-qt", "ed25519", "-N", "", "-f", join(this.folder, "key")]);
     [this.#site, this.#port] = [await openSystemdSite(count), await freePort()];
+    this.#openEntrance();
     const files = readdirSync(this.folder).filter((name) => /\.war$|^key/.test(name));
     await this.onAll(async (machine) => {
       for (const name of files) machine.upload(join(this.folder, name));
@@ -145,18 +155,17 @@ export class PlainSite {
   async balanceBy(lines: string): Promise<void> {
     const file = join(this.folder, "haproxy.cfg");
     const socket = join(this.folder, "haproxy.sock");
-    const { namespace } = this.#site.network.hub;
     const servers = this.servers.map(
-      (server, at) => `server web${at + 1} ${server} cookie web${at + 1} namespace ${namespace}`,
+      (server, at) => `server web${at + 1} ${server} cookie web${at + 1}`,
     );
     const head = `global\nstats socket ${socket} expose-fd listeners
       defaults\nmode http\ntimeout connect 5s\ntimeout client 120s\ntimeout server 120s
-      listen shop\nbind 127.0.0.1:${this.#port}\ncookie route insert indirect nocache`;
+      listen shop\nbind ${BALANCER}\ncookie route insert indirect nocache`;
     writeFileSync(file, `${[head, lines, ...servers].join("\n")}\n`);
     const old = this.#balancers.at(-1)?.child.pid;
     const reload = old ? ["-x", socket, "-sf", String(old)] : [];
-    const words = ["/usr/sbin/haproxy", "-db", "-f", file, ...reload];
-    const balancer = new Program("setpriv", ["--pdeathsig", "KILL", ...words]);
+    const inHub = ["ip", "netns", "exec", this.#site.network.hub.namespace];
+    const balancer = startWithTest(...inHub, ...HAPROXY, file, ...reload);
     this.#balancers.push(balancer);
     const ownsSocket = async (): Promise<boolean> => {
       const info = await text(connect(socket).end("show info\n")).catch(() => "");
@@ -165,8 +174,21 @@ export class PlainSite {
     await balancer.until("HAProxy has reloaded", ownsSocket);
   }
 
+  /**
+   * Passes connections on to the balancer, and is never reloaded. At a reload, HAProxy closes the
+   * namespaces that its `server` lines name, and answers 503 to the requests that it still has.
+   */
+  #openEntrance(): void {
+    const file = join(this.folder, "entrance.cfg");
+    const lines = `listen entrance\nmode tcp\nbind 127.0.0.1:${this.#port}
+      timeout connect 30s\ntimeout client 10m\ntimeout server 10m
+      server balancer ${BALANCER} namespace ${this.#site.network.hub.namespace}\n`;
+    writeFileSync(file, lines);
+    this.#entrance = startWithTest(...HAPROXY, file);
+  }
+
   async close(): Promise<void> {
-    await Promise.all(this.#balancers.map((balancer) => balancer.stop()));
+    await Promise.all([this.#entrance, ...this.#balancers].map(async (each) => each?.stop()));
     await this.#site?.close();
     this.#scratch.remove();
   }
