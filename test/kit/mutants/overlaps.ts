@@ -44,7 +44,7 @@ export const OVERLAPS_MUTANTS: readonly Mutant[] = [
   {
     name: "M18: a count undoes a logout on a node of the previous release",
     file: CROSSINGS,
-    find: "isCountInGroupedObject(write, mine.rules) &&",
+    find: "isCountInObject(write) &&",
     replace: "false &&",
     tests: ["test/systems/compat/versions/counts.test.ts"],
   },
