@@ -100,8 +100,8 @@ export const JAVA_MUTANTS: readonly Mutant[] = [
   {
     name: "a closed id opens the session on another Tomcat",
     file: `${MAIN}/session/ClosingId.java`,
-    find: "return mark != null;",
-    replace: "return false;",
+    find: "return answerBy(mark);",
+    replace: "return Answer.SESSION;",
     tests: [`${EMBEDDED}/ClosingIdTest.java`],
   },
   {

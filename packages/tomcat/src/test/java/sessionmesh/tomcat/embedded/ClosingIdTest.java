@@ -160,7 +160,8 @@ class ClosingIdTest {
     start(manager -> {});
     String id = old.id();
     overlap(before, after);
-    assertEquals(List.of(EMPTY, EMPTY), List.of(strangerSees(one), strangerSees(two)));
+    String nothing = after.endsWith("invalidate") ? "no session" : EMPTY;
+    assertEquals(List.of(nothing, nothing), List.of(strangerSees(one), strangerSees(two)));
     assertEquals(id, old.id());
     assertEquals(expected, finish());
     assertEquals("no session", strangerSees(two));
@@ -179,6 +180,15 @@ class ClosingIdTest {
     assertEquals("no session", strangerSees(two));
     assertEquals("yes", two.get(user, "due"));
     assertEquals(List.of(), one.ended);
+  }
+
+  @Test
+  void loginByInvalidateReplacesTheSessionThatAPollHasBegunDuringItsWait() throws Exception {
+    start(manager -> {});
+    overlap("remove", "invalidate set");
+    assertEquals("ok", serve(two, user, "renew"));
+    finish();
+    assertEquals("null bob null", two.serve(user, LOOK).toString());
   }
 
   @Test

@@ -26,7 +26,8 @@ import sessionmesh.tomcat.internal.sidecar.MeshClient;
  *   <li>If the saved state is safe to show, such a request gets a temporary copy of it, like one
  *       that arrives during the change itself (see {@link OldId}). Other Tomcats notice nothing.
  *   <li>Otherwise the id is <em>hidden</em>: a new request, on any Tomcat, gets an empty
- *       <em>stand-in</em> for the session.
+ *       <em>stand-in</em> for the session. If the closer has called {@code invalidate()}, it finds
+ *       no session, as in plain Tomcat.
  *   <li>The writes to a copy or a stand-in are dropped, but its logout ends the session.
  *   <li>A waiter sees no unsaved change, except the removals that were made before it asked for its
  *       turn. One Tomcat would have shown it those too, and they keep it from reusing a token.
@@ -35,14 +36,31 @@ import sessionmesh.tomcat.internal.sidecar.MeshClient;
 final class ClosingId {
   private static final long POLL_INTERVAL_MS = 10;
 
+  /** What a new request with the id gets. Of several that apply, the last one counts. */
+  enum Answer {
+    SESSION,
+    COPY,
+    STAND_IN,
+    NOTHING;
+
+    boolean hidesId() {
+      return compareTo(COPY) > 0;
+    }
+
+    Answer orStricter(Answer other) {
+      return compareTo(other) < 0 ? other : this;
+    }
+  }
+
   /** The id that one request has closed. */
   private static final class Closure {
     final String id;
-    volatile boolean isHidden = true;
+    volatile Answer answer;
     volatile long deadlineNanos;
 
-    Closure(String id) {
+    Closure(String id, boolean isLogout) {
       this.id = id;
+      answer = isLogout ? Answer.NOTHING : Answer.STAND_IN;
     }
   }
 
@@ -71,12 +89,12 @@ final class ClosingId {
     // Close first. A request that arrives now then either finds the id closed, or counts as
     // running.
     boolean isFirstRound =
-        closers.putIfAbsent(access, new Closure(session.getIdInternal())) == null;
+        closers.putIfAbsent(access, new Closure(session.getIdInternal(), isLogout)) == null;
     Closure closure = closers.get(access);
     closure.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(forMs);
     session.content.withholdWritesOf(access);
-    if (isFirstRound) closure.isHidden = isLogout || !isSavedStateSafe();
-    if (!closure.isHidden) return false;
+    if (isFirstRound && !isLogout && isSavedStateSafe()) closure.answer = Answer.COPY;
+    if (!closure.answer.hidesId()) return false;
     List<String> removed = session.content.fieldsRemovedBefore(askedAtNanos);
     listedHere.addAll(removed);
     byte[] mark = ClosingMark.format(session, forMs, isLogout, removed);
@@ -104,7 +122,7 @@ final class ClosingId {
     session.content.releaseWritesOf(access);
     boolean hasKeptId =
         closure.id.equals(session.getIdInternal()) && session.isLive() && !session.isSuperseded();
-    if (hasKeptId && closure.isHidden && closers.size() == 1)
+    if (hasKeptId && closure.answer.hidesId() && closers.size() == 1)
       store(null, session.services.sidecar.failFastClient);
     closers.remove(access);
     if (!hasKeptId && closers.isEmpty()) listedHere.clear();
@@ -116,16 +134,14 @@ final class ClosingId {
     if (mark != null) mark.hideRemoved(fields, listedHere);
   }
 
-  /**
-   * Whether a request on this Tomcat has closed this id. The session's objects have its changes.
-   */
-  boolean isClosedHere(String id) {
-    return hasClosure(each -> each.id.equals(id));
-  }
-
-  /** Whether a request on this Tomcat has hidden this id. */
-  boolean isHiddenHere(String id) {
-    return hasClosure(each -> each.id.equals(id) && each.isHidden);
+  /** The answer by the requests on this Tomcat that have closed this id. */
+  Answer answerHere(String id) {
+    Answer answer = Answer.SESSION;
+    if (closers.isEmpty()) return answer;
+    for (Closure each : closers.values()) {
+      if (each.id.equals(id)) answer = answer.orStricter(each.answer);
+    }
+    return answer;
   }
 
   private boolean hasClosure(Predicate<Closure> matches) {
@@ -136,20 +152,25 @@ final class ClosingId {
   boolean awaitEnd(String id) {
     while (hasClosure(each -> each.id.equals(id) && System.nanoTime() - each.deadlineNanos < 0))
       Uninterruptibly.sleep(POLL_INTERVAL_MS);
-    return !isClosedHere(id);
+    return answerHere(id) == Answer.SESSION;
   }
 
   /**
-   * Whether the last load has found the id hidden. If the closer has failed, this completes its
-   * logout, or else opens the id again.
+   * The answer by the mark that the last load has found. If the closer has failed, this completes
+   * its logout, or else opens the id again.
    */
-  boolean isHiddenInMesh() {
+  Answer answerInMesh() {
     MeshClient client = session.services.sidecar.client;
     ClosingMark mark = ClosingMark.of(session);
-    if (mark == null || !mark.hasLapsed(client)) return mark != null;
+    if (mark == null || !mark.hasLapsed(client)) return answerBy(mark);
     if (mark.isLogout) session.logOut(true);
     else if (store(null, client)) session.refresh(null, client);
-    return ClosingMark.of(session) != null;
+    return answerBy(ClosingMark.of(session));
+  }
+
+  private static Answer answerBy(ClosingMark mark) {
+    if (mark == null) return Answer.SESSION;
+    return mark.isLogout ? Answer.NOTHING : Answer.STAND_IN;
   }
 
   /** Writes the mark, or removes it with null. Returns whether that has succeeded. */
