@@ -44,8 +44,8 @@ export const OVERLAPS_MUTANTS: readonly Mutant[] = [
   {
     name: "M18: a count undoes a logout on a node of the previous release",
     file: CROSSINGS,
-    find: "isCountInObject(write) &&",
-    replace: "false &&",
+    find: "...countsOf(mine.writes, theirs), ",
+    replace: "",
     tests: ["test/systems/compat/versions/counts.test.ts"],
   },
   {
