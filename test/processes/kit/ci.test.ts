@@ -32,7 +32,7 @@ function run(line: string, FAILING = "nothing") {
 const STEPS = [".ci/install", "check", "npm test", "--seeds", "--exhaustive", "pack-all", "mvn"];
 
 test.each([...STEPS, "gate /"])("the gate fails with the step %s", (step) => {
-  // The simulator runs beside other steps, so one of those can end after it.
+  // Some steps run beside others, which can end after them.
   expect(run(".ci/run", step)).toMatchObject({
     status: 1,
     output: expect.stringMatching(/FAILED .*\n(Passed .*\n)*gate took/),
