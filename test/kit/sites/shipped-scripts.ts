@@ -61,7 +61,9 @@ export function siteCommand(
   const locks = "/dev/shm/session-mesh-locks";
   const mount = `mount -t overlay overlay -o "lowerdir=${folder}/etc:/etc" /etc &&
     mkdir -p -m 1777 ${locks} && mount --bind "${folder}/locks" ${locks}`;
-  return `exec unshare -m sh -c '${mount} && exec "$@"' sh '${process.execPath}' '${main}' "$@"`;
+  // The machine has no sidecar, and must not find those of other tests.
+  return `export SESSION_MESH_CONTROL_DIR='${folder}/control'
+    exec unshare -m sh -c '${mount} && exec "$@"' sh '${process.execPath}' '${main}' "$@"`;
 }
 
 /** The arguments with which util-linux's `script` runs a command at a terminal. */
