@@ -16,22 +16,28 @@ function fileOf({ storage }: Config): string | undefined {
 
 /** Undefined if the file is missing or holds no number. */
 function storedMsIn(file: string): Millis | undefined {
-  return (existsSync(file) && Number(readFileSync(file, "utf8"))) || undefined;
+  try {
+    return (existsSync(file) && Number(readFileSync(file, "utf8"))) || undefined;
+  } catch (error) {
+    const reason = String((error as NodeJS.ErrnoException).code);
+    throw configError("SM_CONFIG_LIFETIME_FILE", { file, reason });
+  }
 }
 
-/** Throws a ConfigError if the storage has held keys under another value. */
-export function refuseOtherLifetime(config: Config): void {
+/** Returns whether a value is stored. Throws a ConfigError if it is another, or cannot be read. */
+export function checkStoredLifetime(config: Config): boolean {
   const file = fileOf(config);
   const storedMs = file === undefined ? undefined : storedMsIn(file);
   const { lifetimeMs } = config.keys;
-  if (file === undefined || storedMs === undefined || storedMs === lifetimeMs) return;
+  if (file === undefined || storedMs === undefined) return false;
+  if (storedMs === lifetimeMs) return true;
   throw configError("SM_CONFIG_LIFETIME_CHANGED", { lifetimeMs, storedMs, file });
 }
 
 /** Writes the file as soon as the node holds a key. Until then, the value may still change. */
 export function rememberLifetime(mesh: Mesh, config: Config): void {
   const file = fileOf(config);
-  if (file === undefined || storedMsIn(file) !== undefined) return;
+  if (file === undefined) return;
   let isDue = true;
   const store = (): void => {
     isDue = false;
