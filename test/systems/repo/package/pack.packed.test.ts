@@ -45,7 +45,7 @@ test.skipIf(!existsSync("/usr/bin/javac"))(
   "without Maven, the repository lacks only the starter, and pack says so",
   { timeout: 900_000 },
   async () => {
-    const { out, status, stderr } = await packWith(["javac", "jar"], "--only", "maven");
+    const { out, status, stderr } = await packWith(["javac", "jar", "javadoc"], "--only", "maven");
     expect(stderr).toMatch(/Not built: the starter for Spring Boot.*apt install maven/);
     expect(status).toBe(0);
     const files = readdirSync(out, { recursive: true, encoding: "utf8" }).join("\n");
