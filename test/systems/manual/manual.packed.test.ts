@@ -181,11 +181,11 @@ async function expectReadableOnAPhone(page: Page, url: string): Promise<void> {
   await page.setViewportSize({ width: 360, height: 760 });
   const diagrams = page.locator("main pre").filter({ hasText: /[═▶]/ });
   for (const [path, parts] of [
-    ["guides/TOMCAT", diagrams],
-    ["guides/HOW-IT-WORKS", diagrams],
-    ["reference/SYSTEMS", page.locator("main table").first()],
+    ["index", diagrams],
+    ["docs/guides/HOW-IT-WORKS", diagrams],
+    ["docs/reference/SYSTEMS", page.locator("main table").first()],
   ] as const) {
-    await page.goto(`${url}docs/${path}.html`);
+    await page.goto(`${url}${path}.html`);
     const hidden = await parts.evaluateAll((all) =>
       all.map((it) => it.scrollWidth - it.clientWidth),
     );
