@@ -78,7 +78,7 @@ export const DEPLOY_MUTANTS: readonly Mutant[] = [
     name: "a Tomcat stays ready although another takes the users",
     file: `${RELEASE}/war-replacement.ts`,
     find: "if (isLast) this",
-    replace: "this",
+    replace: "if (true) this",
     tests: [`${RELEASE}/war-replacement.test.ts`],
   },
 ];

@@ -29,9 +29,9 @@ export class MutantRunner {
   async #judgeBy(file: string, mutant: Mutant): Promise<Verdict | undefined> {
     let detail = "";
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      const { failed, passed } = await this.#run(file, mutant);
-      if (!failed)
-        return passed ? undefined : { status: "UNPROVEN", detail: `No test of ${file} ran.` };
+      const { failed, passed, loadError } = await this.#run(file, mutant);
+      if (!failed && passed) return undefined;
+      if (!failed) return { status: "UNPROVEN", detail: `No test of ${file} ran. ${loadError}` };
       const test = `${file} > ${failed.fullName}`;
       detail = `Fails for another reason: ${test}: ${failed.result().errors?.[0]?.message}`;
       const only = { testIds: [failed.id] };
@@ -42,7 +42,7 @@ export class MutantRunner {
     return { status: "UNPROVEN", detail };
   }
 
-  /** Returns the first test that failed, and the first that passed. */
+  /** Returns the first test that failed, the first that passed, and why the file did not load. */
   async #run(file: string, mutant: Mutant | undefined, only?: { testIds: string[] }) {
     const vitest = (this.#vitest ??= await this.#start());
     for (const each of [this.#active, mutant])
@@ -51,10 +51,10 @@ export class MutantRunner {
     const path = join(ROOT, file);
     const specification = vitest.getRootProject().createSpecification(path, only);
     const { testModules } = await vitest.runTestSpecifications([specification]);
-    const tests = testModules.find(({ moduleId }) => moduleId === path)?.children;
-    const [failed] = tests?.allTests("failed") ?? [];
-    const [passed] = tests?.allTests("passed") ?? [];
-    return { failed, passed };
+    const testModule = testModules.find(({ moduleId }) => moduleId === path);
+    const [failed] = testModule?.children.allTests("failed") ?? [];
+    const [passed] = testModule?.children.allTests("passed") ?? [];
+    return { failed, passed, loadError: testModule?.errors()[0]?.message ?? "" };
   }
 
   async close(): Promise<void> {
