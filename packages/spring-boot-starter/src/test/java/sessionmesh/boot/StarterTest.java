@@ -176,7 +176,7 @@ class StarterTest {
       "MESH.NAMESAKE", "tomcat:" + name + ":", "", "", "x.jsp", "y.jsp", "z.jsp"
     };
     Patience.until(
-        "it has reported", () -> ((List<?>) Sidecar.shared(1).ask(question)).get(2) != null);
+        "it has reported", () -> ((List<?>) Sidecar.shared(1).poll(question)).get(2) != null);
     assertEquals("1", site.start().get(user, "/get?name=x"));
 
     site.mainClass = StaffSite.class;

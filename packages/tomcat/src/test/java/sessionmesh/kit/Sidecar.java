@@ -174,6 +174,15 @@ public final class Sidecar {
     }
   }
 
+  /**
+   * Use this to repeat a command that asks the peers. A peer answers only 64 questions in a second,
+   * and a Tomcat's own question must not be the one that it drops.
+   */
+  public Object poll(String... words) throws Exception {
+    Thread.sleep(50);
+    return ask(words);
+  }
+
   private static Object reply(BufferedReader in) throws IOException {
     char kind = (char) in.read();
     String line = in.readLine();

@@ -80,7 +80,7 @@ class NamesakeTest {
   /** Whether the second sidecar knows of an application that is not "Other". */
   private boolean isAnyReported() throws Exception {
     String[] words = {"MESH.NAMESAKE", keyPrefix + ":/:", "", "Other", "x.jsp", "y.jsp", "z.jsp"};
-    return ((List<?>) Sidecar.shared(1).ask(words)).get(2) != null;
+    return ((List<?>) Sidecar.shared(1).poll(words)).get(2) != null;
   }
 
   private Server startShop(String title) throws Exception {

@@ -156,7 +156,7 @@ class SealingTest {
     Server keyless = startNamed(manager -> {});
     Patience.until(
         "it has reported that it has no key",
-        () -> "0".equals(String.valueOf(keyless.sidecar.ask("MESH.HASKEY", name, "00000000"))));
+        () -> "0".equals(String.valueOf(keyless.sidecar.poll("MESH.HASKEY", name, "00000000"))));
     Server keyed = startNamed(this::setKey);
     Browser ada = keyed.logIn("ada");
     keyed.set(ada, "x", "a secret");
