@@ -71,8 +71,10 @@ for version in 20.19.3 22.12.0; do
   (
     PATH="$node/bin:$PATH"
     cd "$folder/clone"
-    npm test -- test/quick/repo/node-ranges.test.ts >"$folder/clone.log" 2>&1 || { cat "$folder/clone.log" && exit 1; }
-    echo "Node $(node --version): a fresh clone installs, builds and runs a test"
+    # The simulator comes first, because it must work before anything is built.
+    { npm run sim -- --seeds 1 && npm test -- test/quick/repo/node-ranges.test.ts; } >"$folder/clone.log" 2>&1 ||
+      { cat "$folder/clone.log" && exit 1; }
+    echo "Node $(node --version): a fresh clone installs, simulates, builds and runs a test"
   )
   rm -rf "$folder/clone"
 done
