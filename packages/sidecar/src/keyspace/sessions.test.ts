@@ -198,6 +198,8 @@ describe("P5: a write that one sidecar lacks", () => {
     await b.save({ user: "bob" }, { mode: "create" });
     cluster.stall(a.mesh, b.mesh);
     expect((await saving).cookies).toHaveLength(1);
+    // A node that counts as behind asks all peers, and this clock would never reach the deadline.
+    await cluster.heal();
     expect(fieldsOf(await a.load())).toEqual({ user: "bob" });
   });
 
