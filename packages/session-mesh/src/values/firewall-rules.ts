@@ -6,10 +6,11 @@
 
 /**
  * An SQL comment (rules 942100 and 942440), a hexadecimal literal (942450), an expression such as
- * "8or0-" (942210), and two names of system files that can begin a signature (930120). What the
- * other rules look for is too long to occur in practice, or needs other characters.
+ * "8or0-" or "8orx-" (942210 and 942330), and two names of system files that can begin a signature
+ * (930120). What the other rules look for is too long to occur in practice, or needs other
+ * characters.
  */
-const REFUSED = /--|\b0x[\da-f]{3}|\d(?:x?or|and|div|like)\d+[-+]|\.(?:nsr|pki\/)/i;
+const REFUSED = /--|\b0x[\da-f]{3}|\d(?:x{0,2}or|n?and|not|div|like)\w\d*[-+]|\.(?:nsr|pki\/)/i;
 
 /** About one draw in a hundred is refused. */
 const DRAWS_MAX = 16;
@@ -40,5 +41,5 @@ export function acceptedTimestamp(seconds: number): number {
 
 /** Puts a dot into each "--", "0x" and "8or0-" of base64url text that cannot be drawn again. */
 export function breakUpSql(text: string): string {
-  return text.replaceAll(/-(?=-)|\b0(?=x)|\d(?=(?:x?or|and|div|like)\d+-)/gi, "$&.");
+  return text.replaceAll(/-(?=-)|\b0(?=x)|\d(?=(?:x{0,2}or|n?and|not|div|like)\w\d*-)/gi, "$&.");
 }

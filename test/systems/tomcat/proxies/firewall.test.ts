@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { SessionAdapter } from "../../../../packages/session-mesh/src/request/session-adapter.js";
 import { encodeRevisions } from "../../../../packages/session-mesh/src/request/version-cookies.js";
+import { breakUpSql } from "../../../../packages/session-mesh/src/values/firewall-rules.js";
 import { freezeDate } from "../../../kit/frozen-date.js";
 import { SECRET, startCluster, whenOver } from "../../../kit/index.js";
 import { startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
@@ -40,7 +41,9 @@ async function expectAccepted(nextValue: (count: number) => string | Promise<str
     const headers = { cookie: `sid=${encodeURIComponent(value)}` };
     return (await fetch(`${url}/conf`, { method: "HEAD", headers })).status;
   };
-  expect([await statusWith("ab--cd-ef"), await statusWith("ab-0x12f")]).toEqual([403, 403]);
+  // Some of these are too rare to occur among the random cookies.
+  for (const sql of ["ab--cd-ef", "ab-0x12f", "8oRR-jLZt", "12NoT_-jLZt"])
+    expect([await statusWith(sql), await statusWith(breakUpSql(sql))], sql).toEqual([403, 200]);
   for (let count = 1; count <= COOKIES; count += 1) {
     const value = await nextValue(count);
     expect(await statusWith(value), value).toBe(200);
