@@ -5,6 +5,7 @@ import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { scratchDirectory } from "../../kit/index.js";
+import { oneAtATime } from "../../kit/runner/one-at-a-time.js";
 import { ROOT } from "../../kit/sources.js";
 import { PREVIOUS } from "../compat/versions/build-release.js";
 import { pack } from "../../kit/packed/packing.js";
@@ -20,20 +21,23 @@ const PREPARE = `
 export const hasHistory: boolean =
   spawnSync("git", ["cat-file", "-e", PREVIOUS], { cwd: ROOT }).status === 0;
 
-/** Returns the path of a file named `previous.deb`. */
+/** Returns the path of a file named `previous.deb`. Two builds differ, so all callers share one. */
 export async function previousPackage(): Promise<string> {
   const file = join(homedir(), ".cache/session-mesh", PREVIOUS, "previous.deb");
-  if (existsSync(file)) return file;
+  await oneAtATime("previous-package", () => (existsSync(file) ? undefined : build(file)));
+  return file;
+}
+
+async function build(file: string): Promise<void> {
   const { path, remove } = scratchDirectory();
   try {
     await promisify(execFile)("sh", ["-ec", PREPARE, ROOT], { cwd: path });
     await pack("deb", path, path);
     const built = readdirSync(path).find((name) => name.endsWith(".deb"))!;
     mkdirSync(dirname(file), { recursive: true });
-    // Another test may be building it too.
-    copyFileSync(join(path, built), `${file}.${process.pid}`);
-    renameSync(`${file}.${process.pid}`, file);
-    return file;
+    // An interrupted run must not leave half a file.
+    copyFileSync(join(path, built), `${file}.new`);
+    renameSync(`${file}.new`, file);
   } finally {
     remove();
   }
