@@ -23,8 +23,8 @@ export type SidecarRelease =
     typeof import("../../../../packages/sidecar/src/protocols/resp/server.js");
 
 /** The release whose nodes run in one cluster with this version's. */
-export const PREVIOUS = "881db87a";
-export const PREVIOUS_VERSION = "0.20.0";
+export const PREVIOUS = "9ae5beae";
+export const PREVIOUS_VERSION = "0.21.0";
 
 const ENTRY = `
   export * from "./packages/session-mesh/src/index.js";
