@@ -101,6 +101,11 @@ export const SITE_ERRORS = {
     remedy:
       "Name the virtual host with `--site` and `--port`, or follow docs/guides/TOMCAT-BY-HAND.md.",
   },
+  /** The jar refuses those paths too, so this matters only while no application with it runs. */
+  SM_SITE_ROUTE_WIDE: {
+    problem: "Apache still passes on the paths below the readiness route, by {file} ({reason}).",
+    remedy: "Correct that, and run `session-mesh tomcat install` as root again.",
+  },
   SM_SITE_ROUTE_HIDDEN: {
     problem: "On port {port}, {obstacle} hides the readiness route.",
     remedy: "Put the lines below into {place}, and run this command again.",

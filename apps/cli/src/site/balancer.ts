@@ -13,9 +13,12 @@ const WAIT_MINUTES = 10;
 /** A Tomcat that has just started needs five health checks to call them regular. */
 const FIRST_CHECKS_MS = 15_000;
 
-/** Apache decodes and shortens a path before it matches the route, so this covers each spelling. */
-const NO_VISITORS =
-  "http-request deny deny_status 404 if { path,url_dec -m reg /META-INF/.*session-mesh/.*ready }";
+/**
+ * A proxy decodes and shortens a path before it matches the route, so anything can stand between
+ * these parts. That includes a line feed, which the dot of a regular expression would not match.
+ */
+export const NO_VISITORS =
+  "http-request deny deny_status 404 if { path,url_dec -m sub /META-INF/ } { path,url_dec -m sub /session-mesh/ }";
 
 /** How HAProxy must ask the hosts' Apaches. */
 export interface Check {

@@ -32,7 +32,10 @@ export async function startApache(
 
 /** The lines of the Tomcat guide. */
 export function proxyLines(port: number, app: string, checkedPath: string): string {
-  return `ProxyPass ${READINESS_PATH} http://127.0.0.1:${port}${checkedPath} retry=0
+  // Without a reference to the group, Apache would append the request's path to the target.
+  const pattern = READINESS_PATH.replace("ready", "(ready)");
+  const target = checkedPath.replace("ready", () => "$1");
+  return `ProxyPassMatch ^${pattern}$ http://127.0.0.1:${port}${target} retry=0
 ProxyPass ${app} http://127.0.0.1:${port}${app} retry=0
 `;
 }

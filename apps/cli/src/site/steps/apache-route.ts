@@ -49,14 +49,21 @@ export function connectorsOf(tomcat: RunningTomcat): Connector[] {
   );
 }
 
-/** The directive, for use inside a `<Location>`. */
-export function proxyLine({ scheme, host, port, secret }: Connector): string {
-  const url = `${scheme}://${isIPv6(host) ? `[${host}]` : host}:${port}${ROUTE}`;
+/**
+ * A `<Location>` or a `ProxyPass` would also match the paths below the route, and Tomcat resolves
+ * `..;` in those to other applications. ProxyPassMatch needs a group, or it appends the whole path.
+ */
+export const ROUTE_PATTERN: string = `^${ROUTE.replace(/ready$/, "($&)")}$`;
+export const ROUTE_TARGET: string = ROUTE.replace(/ready$/, () => "$1");
+
+/** The directive, for use inside a `<LocationMatch>` of {@link ROUTE_PATTERN}. */
+function proxyLine({ scheme, host, port, secret }: Connector): string {
+  const url = `${scheme}://${isIPv6(host) ? `[${host}]` : host}:${port}${ROUTE_TARGET}`;
   const quotedSecret = secret?.replace(/["\\]/g, "\\$&").replace(/\p{Cc}/gu, "");
-  return `ProxyPass ${url} retry=0${scheme === "ajp" && secret ? ` "secret=${quotedSecret}"` : ""}`;
+  return `ProxyPassMatch ${url} retry=0${scheme === "ajp" && secret ? ` "secret=${quotedSecret}"` : ""}`;
 }
 
-/** A `<Location>` at this level applies to every virtual host, also with ProxyPassInherit Off. */
+/** A section at this level applies to every virtual host, also with ProxyPassInherit Off. */
 export function routeText(connector: Connector): string {
   const modules = ["proxy", connector.scheme === "ajp" ? "proxy_ajp" : "proxy_http"].map(
     (name) => `<IfModule !${name}_module>
@@ -65,11 +72,27 @@ export function routeText(connector: Connector): string {
 `,
   );
   return `# From "session-mesh setup": the load balancer's health check of Tomcat.
-${modules.join("")}<Location ${ROUTE}>
+${modules.join("")}<LocationMatch ${ROUTE_PATTERN}>
   ${proxyLine(connector)}
   ProxyErrorOverride Off
-</Location>
+</LocationMatch>
 `;
+}
+
+/** For a virtual host that hides the route. With only mod_jk, just our file loads mod_proxy. */
+export function mendingLines(connector: Connector): string {
+  const secret = connector.secret && "THE-CONNECTORS-SECRET";
+  return `  # Above all rewrite rules. Also exempt this path from an <If> or <Location> with a Redirect.
+  <IfModule rewrite_module>
+    RewriteRule ^${ROUTE}$ - [END]
+  </IfModule>
+  # Below all other Locations.
+  <LocationMatch ${ROUTE_PATTERN}>
+    Require all granted
+    <IfModule proxy_module>
+      ${proxyLine({ ...connector, secret })}
+    </IfModule>
+  </LocationMatch>`;
 }
 
 /** Leaves Apache and its files as they were if it refuses the text. */

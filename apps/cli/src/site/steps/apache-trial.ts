@@ -11,7 +11,7 @@ import {
   APACHE,
   type Connector,
   isActive,
-  proxyLine,
+  mendingLines,
   ROUTE_FILE,
   routeText,
 } from "./apache-route.js";
@@ -162,17 +162,4 @@ function obstacleOf(mapping: Mapping | undefined): string {
   if (status >= 300 && status < 400) return "a redirect";
   if (target?.pathname === ROUTE) return `an answer of ${status} from ${target.host}`;
   return "a Location or a RewriteRule";
-}
-
-function mendingLines(connector: Connector): string {
-  const secret = connector.secret && "THE-CONNECTORS-SECRET";
-  return `  # Above all rewrite rules. Also exempt this path from an <If> or <Location> with a Redirect.
-  <IfModule rewrite_module>
-    RewriteRule ^${ROUTE}$ - [END]
-  </IfModule>
-  # Below all other Locations.
-  <Location ${ROUTE}>
-    Require all granted
-    ${proxyLine({ ...connector, secret })}
-  </Location>`;
 }

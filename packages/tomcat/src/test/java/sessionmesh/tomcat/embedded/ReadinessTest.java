@@ -33,6 +33,14 @@ class ReadinessTest {
   }
 
   @Test
+  void pathBelowTheReadinessRouteReachesNoApplication() throws Exception {
+    Server server = site.start();
+    Server.Code page = (request, response) -> "internal";
+    assertEquals("internal", server.serve(new Browser(), "/a/..;/", page).toString());
+    assertEquals(404, server.serve(new Browser(), Server.READY + "/..;/..;/..;/", page).status());
+  }
+
+  @Test
   void readinessFailsWhileTheSidecarDrainsButRequestsAreStillServed() throws Exception {
     Pair pair = new Pair("--drain.readinessDelayMs 600000 --drain.deadlineMs 900000");
     Server server = site.start(manager -> manager.setPort(pair.near.port));
