@@ -97,14 +97,16 @@ export class PlainSite {
       machine.write(VIRTUAL_HOST, PLAIN_PROXY);
       await machine.run(PREPARE);
     });
+    await this.fetchPackage(".deb");
+    await this.admin.run("apt-get install -y ./session-mesh.deb");
+  }
+
+  /** Puts `session-mesh.deb`, or the file with another ending, into the administrator's folder. */
+  async fetchPackage(ending: ".deb" | ".rpm" | ".tar.gz"): Promise<void> {
     const packages = inject("packages");
-    this.admin.upload(
-      join(
-        packages,
-        readdirSync(packages).find((name) => name.endsWith(".deb"))!,
-      ),
-    );
-    await this.admin.run("mv /tmp/*.deb session-mesh.deb; apt-get install -y ./session-mesh.deb");
+    const name = readdirSync(packages).find((each) => each.endsWith(ending))!;
+    this.admin.upload(join(packages, name));
+    await this.admin.run(`mv /tmp/${name} session-mesh${ending}`);
   }
 
   onAll<Value>(work: string | ((machine: SystemdServer) => Promise<Value>)): Promise<Value[]> {

@@ -1,8 +1,8 @@
 /** The errors of `setup`, `upgrade` and `remove`. */
 export const SITE_ERRORS = {
   SM_SITE_NOT_PACKAGED: {
-    problem: "`{verb}` works only from the installed .deb.",
-    remedy: "Install that package on this machine, or follow docs/guides/TOMCAT-BY-HAND.md.",
+    problem: "`{verb}` works only from the .deb, the .rpm or the tarball.",
+    remedy: "Install one of them on this machine, or follow docs/guides/TOMCAT-BY-HAND.md.",
   },
   SM_SITE_TWO_HOSTS: {
     problem: "A site needs at least two hosts.",
@@ -18,7 +18,7 @@ export const SITE_ERRORS = {
       "Use an account that ssh logs in to without a prompt, and that is root or may run `sudo sh` without a password.",
   },
   SM_SITE_SYSTEM: {
-    problem: "It is not Debian or Ubuntu with a running systemd and D-Bus.",
+    problem: "It has no running systemd and D-Bus.",
     remedy: "Install dbus if only that is missing, or follow docs/guides/TOMCAT-BY-HAND.md.",
   },
   SM_SITE_PROCESSOR: {
@@ -143,12 +143,16 @@ export const SITE_ERRORS = {
       "Reload HAProxy with the lines above, stop any monitor of that route, and run the same command again.",
   },
   SM_SITE_PACKAGE_FILE: {
-    problem: "{file} is not a .deb of session-mesh ({reason}).",
-    remedy: "Pass a file that `npm run pack -- --only deb` has written.",
+    problem: "{file} is not a .deb, an .rpm or a tarball of session-mesh ({reason}).",
+    remedy: "Pass a file that `npm run pack` has written.",
   },
   SM_SITE_PACKAGE_UNFIT: {
     problem: "The package cannot be installed there ({reason}).",
     remedy: "Correct that, and run the same command again.",
+  },
+  SM_SITE_PACKAGE_FORM: {
+    problem: "It has session-mesh from a .{form} file, which only another such file can replace.",
+    remedy: "Use the .{form} of this version. Hosts without that package manager take it too.",
   },
   SM_SITE_VERSION_GAP: {
     problem: "It runs session-mesh {installed}, which cannot share a cluster with {version}.",
@@ -156,7 +160,7 @@ export const SITE_ERRORS = {
       "Go one version at a time, with the package of {next} first, or see docs/guides/UPGRADING.md#skip-versions.",
   },
   SM_SITE_NOT_CONNECTED: {
-    problem: "It has no Tomcat that is connected with the installed .deb.",
+    problem: "It has no Tomcat that is connected with an installed package.",
     remedy: "Run `session-mesh setup`, or for other servers follow docs/guides/UPGRADING.md.",
   },
   SM_SITE_STILL_USED: {

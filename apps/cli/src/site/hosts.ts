@@ -4,18 +4,15 @@ import { say } from "../host/changes.js";
 import { tryLogin } from "../rollout/login.js";
 import { reportingEnd, Stop, warn, warnFrom } from "../rollout/progress.js";
 import { type SiteLock, withSiteLock } from "../rollout/site-lock.js";
+import type { Result } from "../rollout/ssh.js";
 import { ownPackage, type Package } from "./own-package.js";
 import { AWAIT_EARLIER_STEP, HostProblem, reasonOf, RemoteStep } from "./remote-step.js";
 import { startAsRoot } from "./remote-step.js";
 import { whyNotBeside } from "./setup-checks.js";
 import type { Machine } from "./steps/machine-facts.js";
-import { debOf, STAGE, type Staged } from "./stage.js";
+import { STAGE, type Staged } from "./stage.js";
+import { stageOn } from "./staging.js";
 import type { Steps } from "./steps/steps.js";
-
-/** The exit codes of the script that copies a package. */
-const EXIT = { system: 91, processor: 92, copy: 93 };
-
-const SLOW_COPY_MS = 20_000;
 
 const UNCHANGED = "Nothing was changed.";
 const AGAIN =
@@ -100,30 +97,17 @@ export class Hosts {
     await this.stage("own", this.own);
   }
 
-  async stage(staged: Staged, { bytes, architecture }: Package): Promise<void> {
-    const script = [
-      `[ -e /etc/debian_version -a -d /run/systemd/system -a -e /run/dbus/system_bus_socket ] || exit ${EXIT.system}`,
-      `[ "$(dpkg --print-architecture)" = ${architecture.replace(/\W/g, "")} ] || exit ${EXIT.processor}`,
-      ...(staged === "own" ? [AWAIT_EARLIER_STEP, `rm -rf ${STAGE}`] : []),
-      `umask 022; mkdir -p ${STAGE} && cat >${debOf(staged)} && dpkg-deb -x ${debOf(staged)} ${STAGE}/${staged} || exit ${EXIT.copy}`,
-      'echo; echo "sudo-user=$SUDO_USER"',
-    ];
+  async stage(staged: Staged, from: Package): Promise<void> {
     const copy = async (host: string): Promise<void> => {
-      const ssh = startAsRoot(host, script.join("; "));
-      ssh.child.stdin!.end(bytes);
-      const line = `${host}: Waiting for the package's copy, or for the step of an earlier run`;
-      const timer = setTimeout(say, SLOW_COPY_MS, line);
-      const result = await ssh.result.finally(() => clearTimeout(timer));
-      if (staged === "own" && [0, EXIT.copy].includes(result.code))
-        this.#staged = [...this.#staged, host];
-      if (result.code === 0) return void (this.#needsSudo ||= /^sudo-user=./m.test(result.stdout));
-      const reason = reasonOf(result);
-      const texts = {
-        [EXIT.system]: errorMessage("SM_SITE_SYSTEM", {}),
-        [EXIT.processor]: errorMessage("SM_SITE_PROCESSOR", { architecture }),
-        [EXIT.copy]: errorMessage("SM_SITE_PACKAGE_UNFIT", { reason }),
+      const asRoot = (script: string, input?: Buffer): Promise<Result> => {
+        const ssh = startAsRoot(host, script);
+        ssh.child.stdin!.end(input);
+        return ssh.result;
       };
-      throw new HostProblem(host, texts[result.code] ?? errorMessage("SM_SITE_LOGIN", { reason }));
+      const { needsSudo } = await stageOn(host, asRoot, staged, from, () => {
+        if (staged === "own") this.#staged = [...this.#staged, host];
+      });
+      this.#needsSudo ||= needsSudo;
     };
     // One at a time, because two names may be those of one machine.
     for (const host of this.#names) await this.check(copy, [host]);

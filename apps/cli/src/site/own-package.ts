@@ -1,64 +1,103 @@
-/** Packs the installed package again, so that `setup` needs no file, and hosts get this very build. */
-import { chmodSync, cpSync, existsSync, lstatSync, mkdirSync, mkdtempSync } from "node:fs";
-import { readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+/** The package that hosts get: a file, or this very program, so that `setup` needs no file. */
+import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, readSync } from "node:fs";
+import { rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { VERSION } from "session-mesh/internal";
 import { setupError } from "../host/setup-error.js";
 import { query, run } from "../host/system.js";
-import { TREE } from "./stage.js";
+import { repackDeb, repackRpm } from "./repack.js";
+import { type Form, TREE } from "./stage.js";
+import { managedPackage, NAME } from "./steps/package-managers.js";
 
-const NAME = "session-mesh";
+/** The first bytes of each form's file. */
+const MAGIC: Readonly<Record<Form, string>> = {
+  deb: "!<arch>\n",
+  rpm: "\xed\xab\xee\xdb",
+  tree: "\x1f\x8b",
+};
 
 export interface Package {
-  readonly bytes: Buffer;
   readonly version: string;
-  readonly architecture: string;
+  readonly form: Form;
+  /** In its own form. */
+  file(): Buffer;
+  /** As a tarball, for a host that does not take that form. */
+  tree(): Buffer;
 }
 
 export function ownPackage(verb: string): Package {
-  const isInTree = fileURLToPath(import.meta.url).startsWith(`${TREE}/`);
-  const status = isInTree ? query("dpkg-query", "--status", NAME) : undefined;
-  if (status === undefined) throw setupError("SM_SITE_NOT_PACKAGED", { verb });
-  const folder = mkdtempSync(join(tmpdir(), "session-mesh-"));
-  try {
-    const root = join(folder, "root");
-    const paths = run("dpkg-query", "--listfiles", NAME).split("\n");
-    // A minimal system leaves the manual out.
-    for (const path of paths.filter(existsSync)) {
-      if (statSync(path).isDirectory()) makeFolder(join(root, path));
-      else cpSync(path, join(root, path), { verbatimSymlinks: lstatSync(path).isSymbolicLink() });
-    }
-    makeFolder(join(root, "DEBIAN"));
-    const control = status.replace(/^(Status|Config-Version):.*\n/gm, "");
-    writeFileSync(join(root, "DEBIAN/control"), `${control}\n`);
-    for (const hook of ["postinst", "prerm", "postrm"]) {
-      const file = join(root, "DEBIAN", hook);
-      writeFileSync(file, `${run("dpkg-query", "--control-show", NAME, hook)}\n`);
-      chmodSync(file, 0o755);
-    }
-    const file = join(folder, "own.deb");
-    run("dpkg-deb", "--root-owner-group", "-Zgzip", "-z1", "--build", root, file);
-    return readPackage(file);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
-}
-
-/** The mode must not depend on the umask. */
-function makeFolder(path: string): void {
-  mkdirSync(path, { recursive: true });
-  chmodSync(path, 0o755);
+  const [, tree = ""] = /^(.*)\/dist\//.exec(fileURLToPath(import.meta.url)) ?? [];
+  if (!tree || !existsSync(join(tree, "runtime/node")))
+    throw setupError("SM_SITE_NOT_PACKAGED", { verb });
+  const managed = tree === TREE ? managedPackage()?.form : undefined;
+  // rpm does not keep the file that it has installed.
+  const lacksTool = managed === "rpm" && query("rpmbuild", "--version") === undefined;
+  const form = managed && !lacksTool ? managed : "tree";
+  const tarball = madeOnce((folder) => packTree(tree, folder));
+  const file = form === "tree" ? tarball : madeOnce(form === "deb" ? repackDeb : repackRpm);
+  return { version: VERSION, form, file, tree: tarball };
 }
 
 /** Throws unless the file is a package of session-mesh. */
-export function readPackage(file: string): Package {
-  const refuse = (reason: string) => setupError("SM_SITE_PACKAGE_FILE", { file, reason });
-  if (!statSync(file, { throwIfNoEntry: false })?.isFile()) throw refuse("there is no such file");
-  const format = "--showformat=${Package} ${Version} ${Architecture}";
-  const fields = query("dpkg-deb", format, "--show", "--", file)?.split(" ");
-  if (!fields) throw refuse("dpkg cannot read it");
-  const [name, version = "", architecture = ""] = fields;
-  if (name !== NAME) throw refuse(`it is the package ${name}`);
-  return { bytes: readFileSync(file), version, architecture };
+export function readPackage(given: string): Package {
+  const refuse = (reason: string) => setupError("SM_SITE_PACKAGE_FILE", { file: given, reason });
+  const path = resolve(given);
+  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) throw refuse("there is no such file");
+  const start = startOf(path);
+  const form = (Object.keys(MAGIC) as Form[]).find((each) => start.startsWith(MAGIC[each]));
+  if (!form) throw refuse("it has another format");
+  const [name, version = ""] = identityOf(path, form) ?? [];
+  const tool = { deb: "dpkg-deb", rpm: "rpm", tree: "tar" }[form];
+  if (name === undefined) throw refuse(`${tool} cannot read it, or is missing on this machine`);
+  if (name !== NAME) throw refuse(`it holds ${name}`);
+  const file = madeOnce(() => path);
+  const unpacked = (folder: string): string => {
+    try {
+      if (form === "deb") run("dpkg-deb", "-x", path, folder);
+      else run("sh", "-c", 'rpm2archive - <"$0" | tar -xz -C "$1"', path, folder);
+    } catch {
+      throw refuse("it cannot be unpacked");
+    }
+    return packTree(join(folder, TREE), folder);
+  };
+  return { version, form, file, tree: form === "tree" ? file : madeOnce(unpacked) };
+}
+
+function startOf(path: string): string {
+  const [open, start] = [openSync(path, "r"), Buffer.alloc(MAGIC.deb.length)];
+  readSync(open, start);
+  closeSync(open);
+  return start.toString("latin1");
+}
+
+/** The name and the version. */
+function identityOf(path: string, form: Form): string[] | undefined {
+  if (form === "deb")
+    return query("dpkg-deb", "--showformat=${Package} ${Version}", "--show", path)?.split(" ");
+  if (form === "rpm") return query("rpm", "-qp", "--qf", "%{NAME} %{VERSION}", path)?.split(" ");
+  const names = query("tar", "-tzf", path);
+  if (names === undefined) return undefined;
+  return /^(session-mesh)-([^/\n]+)\/runtime\/node$/m.exec(names)?.slice(1) ?? ["other files"];
+}
+
+function packTree(tree: string, folder: string): string {
+  const file = join(folder, "tree.tar.gz");
+  run("tar", "-I", "gzip -1", "-cf", file, "-C", dirname(tree), "--", basename(tree));
+  return file;
+}
+
+/** `make` gets an empty folder, and returns the path of a file. */
+function madeOnce(make: (folder: string) => string): () => Buffer {
+  let bytes: Buffer | undefined;
+  return () => {
+    if (bytes) return bytes;
+    const folder = mkdtempSync(join(tmpdir(), "session-mesh-"));
+    try {
+      return (bytes = readFileSync(make(folder)));
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  };
 }

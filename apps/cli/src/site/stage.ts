@@ -7,9 +7,13 @@ export const STAGE = "/var/cache/session-mesh-step";
 /** `own` is the command's package, and `next` the one that `upgrade` installs. */
 export type Staged = "own" | "next";
 
-export const debOf = (staged: Staged): string => `${STAGE}/${staged}.deb`;
+/** A tree is what the tarball holds. It needs no package manager. */
+export type Form = "deb" | "rpm" | "tree";
 
-/** Where a package has its program. */
+/** The staged file, which exists only if the host's package manager takes it. */
+export const fileOf = (staged: Staged, form: Form): string => `${STAGE}/${staged}.${form}`;
+
+/** Where the .deb and the .rpm have their tree. */
 export const TREE = "/usr/lib/session-mesh";
 
 export const treeOf = (staged: Staged): string => `${STAGE}/${staged}${TREE}`;

@@ -10,7 +10,7 @@ import { listenProblem } from "../../machine/address.js";
 import { installAndWatch } from "../../tomcat/connect.js";
 import { keepingSessions } from "../../tomcat/keep/keep-sessions.js";
 import { requireUnit, sidecarReport } from "./machine-facts.js";
-import { INSTALLED, runCommand } from "./package.js";
+import { installedProgram, runCommand } from "./package.js";
 import { guarded, noteSaving, stopApache } from "./recovery.js";
 
 const POLL_MS = 500;
@@ -21,13 +21,13 @@ export async function startSidecar(plan: {
   address: string;
   token: string | undefined;
 }): Promise<{ token: string }> {
-  if (existsSync(CONFIG_FILE)) runCommand(INSTALLED, ["init"]);
+  if (existsSync(CONFIG_FILE)) runCommand(installedProgram(), ["init"]);
   else {
     say(plan.token ? "Joining the cluster" : "Creating the cluster");
     // A Redis server may have the usual port.
     const ports = ["--redis-port", await freePort(6_379), "--admin-port", await freePort(9_464)];
     const words = [plan.token ? "join" : "init", "--address", plan.address, ...ports];
-    runCommand(INSTALLED, words, { input: plan.token ?? "" });
+    runCommand(installedProgram(), words, { input: plan.token ?? "" });
   }
   return { token: readFileSync(TOKEN_FILE, "utf8") };
 }

@@ -56,11 +56,11 @@ export async function disconnect({ discardSessions, port, wait }: Disconnection)
 }
 
 /** The machine on which the command runs keeps the package, so that the command can run again. */
-export function uninstall(removesPackage: boolean): void {
+export async function uninstall(removesPackage: boolean): Promise<void> {
   const jars = usedBases().flatMap((base) => entriesOf(`${base}/lib`));
   const user = jars.find((file) => /session-mesh-tomcat\d+\.jar$/.test(file));
   if (user !== undefined) throw setupError("SM_SITE_STILL_USED", { user });
   removeFile(ROUTE_FILE);
   if (disableService()) say("Stopped the sidecar");
-  if (removesPackage) removePackage();
+  if (removesPackage) await removePackage();
 }

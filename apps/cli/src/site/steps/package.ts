@@ -1,49 +1,83 @@
 /** Installs a staged package on this host, and runs the commands of one. */
 import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { say } from "../../host/changes.js";
 import { SetupError, setupError } from "../../host/setup-error.js";
-import { query, run } from "../../host/system.js";
-import { debOf, programOf, type Staged, STEP_VARIABLE, TREE, treeOf } from "../stage.js";
+import { fileOf, type Form, type Staged, STEP_VARIABLE, treeOf } from "../stage.js";
+import { isLocked, LOCK_SECONDS, managedPackage, MANAGERS } from "./package-managers.js";
+import { copyTree, digestOfTree, findProgram, hasCommand, installedTree } from "./package-tree.js";
+import { removeTree, requireLinkedUnit, versionOfTree } from "./package-tree.js";
 
-export const INSTALLED = "/usr/bin/session-mesh";
+const POLL_MS = 500;
 
-/** Automatic updates may hold dpkg's lock. Ubuntu's needrestart would restart Tomcat unasked. */
-const APT = ["DEBIAN_FRONTEND=noninteractive", "NEEDRESTART_SUSPEND=1", "apt-get", "-qq"];
-const APT_OPTIONS = ["-y", "-o", "DPkg::Lock::Timeout=300", "-o", "Dpkg::Use-Pty=0"];
-const INSTALL = ["install", "--reinstall", "--allow-downgrades", "--no-install-recommends"];
+export const installedProgram = (): string => findProgram() ?? "session-mesh";
 
-/** Undefined unless the installation is complete. */
-export function installedVersion(): string | undefined {
-  const state = query("dpkg-query", "-W", "-f", "${db:Status-Status} ${Version}", "session-mesh");
-  return /^installed (.+)/.exec(state ?? "")?.[1];
+/** Also that of an installation that was interrupted. */
+export function knownVersion(): string | undefined {
+  const tree = installedTree();
+  return managedPackage()?.version ?? (tree && versionOfTree(tree));
 }
 
-/** Two builds can have one version, so this compares the files. */
-export const isInstalled = (staged: Staged): boolean =>
-  installedVersion() !== undefined && query("diff", "-rq", treeOf(staged), TREE) !== undefined;
+/** Undefined unless the installation is complete. */
+export const installedVersion = (): string | undefined =>
+  managedPackage()?.isComplete === false ? undefined : knownVersion();
+
+export function isInstalled(staged: Staged): boolean {
+  const tree = installedVersion() !== undefined && hasCommand() && installedTree();
+  return Boolean(tree) && digestOfTree(tree as string) === digestOfTree(treeOf(staged));
+}
+
+/** A host keeps the form that it has, so that no package manager loses track of its files. */
+function formFor(staged: Staged): Form {
+  const offered = (["deb", "rpm"] as const).find((form) => existsSync(fileOf(staged, form)));
+  const managed = managedPackage()?.form;
+  if (managed && managed !== offered) throw setupError("SM_SITE_PACKAGE_FORM", { form: managed });
+  return managed ?? (installedTree() ? "tree" : (offered ?? "tree"));
+}
 
 export function requireInstallable(staged: Staged): void {
+  if (isInstalled(staged)) return;
+  const form = formFor(staged);
   try {
-    run(programOf(staged), "--version");
-    run("env", ...APT, ...APT_OPTIONS, ...INSTALL, "--no-remove", "--simulate", debOf(staged));
+    if (form === "tree") requireLinkedUnit();
+    else MANAGERS[form].install(fileOf(staged, form), true);
   } catch (error) {
     throw setupError("SM_SITE_PACKAGE_UNFIT", { reason: (error as Error).message });
   }
 }
 
-export function installPackage(staged: Staged): void {
-  if (isInstalled(staged)) return;
-  say("Installing the package");
-  // After a power failure in dpkg, apt refuses to work until dpkg has run again.
-  query("dpkg", "--configure", "session-mesh");
-  run("env", ...APT, ...APT_OPTIONS, ...INSTALL, "--no-remove", debOf(staged));
+/** Throws if automatic updates do not end in time. */
+export async function awaitPackageLock(staged: Staged): Promise<void> {
+  if (!isInstalled(staged)) await awaitLock(formFor(staged));
 }
 
-export function removePackage(): void {
-  if (query("dpkg-query", "-W", "session-mesh") === undefined) return;
+async function awaitLock(form: Form): Promise<void> {
+  const files = form === "tree" ? [] : MANAGERS[form].lockFiles();
+  if (isLocked(files)) say(`Waiting up to ${LOCK_SECONDS} s for the package manager's lock`);
+  const untilMs = performance.now() + LOCK_SECONDS * 1_000;
+  for (; isLocked(files); await sleep(POLL_MS)) {
+    const reason = "another program holds the package manager's lock";
+    if (performance.now() > untilMs) throw setupError("SM_SITE_PACKAGE_UNFIT", { reason });
+  }
+}
+
+export async function installPackage(staged: Staged): Promise<void> {
+  if (isInstalled(staged)) return;
+  const form = formFor(staged);
+  await awaitLock(form);
+  say("Installing the package");
+  if (form === "tree") copyTree(treeOf(staged));
+  else MANAGERS[form].install(fileOf(staged, form), false);
+}
+
+export async function removePackage(): Promise<void> {
+  const form = managedPackage()?.form;
+  if (!form && !installedTree()) return;
+  await awaitLock(form ?? "tree");
   say("Removing the package");
-  query("dpkg", "--configure", "session-mesh");
-  run("env", ...APT, ...APT_OPTIONS, "purge", "session-mesh");
+  if (form) MANAGERS[form].remove();
+  else removeTree();
 }
 
 /** Runs a command of session-mesh, and throws its own message if it fails. */

@@ -15,7 +15,8 @@ import { endTrial } from "./apache-probe.js";
 import { APACHE, connectorsOf, isActive } from "./apache-route.js";
 import { isConnected } from "./machine-facts.js";
 import { endOverrides, keepStopped } from "./overrides.js";
-import { INSTALLED, installPackage, runCommand } from "./package.js";
+import { installedTree } from "./package-tree.js";
+import { installedProgram, installPackage, runCommand } from "./package.js";
 
 /** After a boot, systemd has started everything, and the note is gone. */
 const NOTE = "/run/session-mesh-step.json";
@@ -101,11 +102,11 @@ async function complete({ kind, tomcats, isSaving }: Change): Promise<void> {
   const stopped = tomcats.filter(({ unit }) => !isActive(unit));
   if (kind === "upgrade") {
     if (stopped.length < tomcats.length) return;
-    installPackage("next");
+    await installPackage("next");
     // policy-rc.d can keep the package from restarting its service.
     if (runsOldProgram()) run("systemctl", "restart", UNIT);
   }
-  const program = kind === "upgrade" ? INSTALLED : programOf("own");
+  const program = kind === "upgrade" ? installedProgram() : programOf("own");
   const words = kind === "disconnect" ? ["uninstall", "--discard-sessions"] : ["install"];
   for (const { base } of stopped) runCommand(program, ["tomcat", ...words, base]);
 }
@@ -113,7 +114,8 @@ async function complete({ kind, tomcats, isSaving }: Change): Promise<void> {
 /** Also true if the sidecar does not run at all. */
 export function runsOldProgram(): boolean {
   const pid = query("systemctl", "show", "--property=MainPID", "--value", UNIT);
-  return query("readlink", `/proc/${pid}/exe`)?.endsWith(" (deleted)") ?? true;
+  // The name of a replaced file ends with " (deleted)".
+  return query("readlink", `/proc/${pid}/exe`) !== `${installedTree()}/runtime/node`;
 }
 
 /** Apache would answer the held requests with 503 until Tomcat has opened its port. */

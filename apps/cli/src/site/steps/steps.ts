@@ -16,7 +16,7 @@ import { inspectUpgrade, upgrade } from "./upgrade-host.js";
 export interface Steps {
   describe(plan: null): ReturnType<typeof describe>;
   inspect: typeof inspect;
-  install(plan: null): void;
+  install(plan: null): Promise<void>;
   route: typeof writeRoute;
   sidecar: typeof startSidecar;
   connect: typeof connect;

@@ -3,13 +3,14 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { hasContent, say } from "../../host/changes.js";
 import { setupError } from "../../host/setup-error.js";
-import { query, run } from "../../host/system.js";
+import { run } from "../../host/system.js";
 import { findVersion } from "../../tomcat/local/find.js";
 import { programOf, STAGE } from "../stage.js";
 import { isActive } from "./apache-route.js";
 import { connectedBases, requireUnit, sidecarReport } from "./machine-facts.js";
 import { allowDrain } from "./overrides.js";
-import { isInstalled, requireInstallable, runCommand } from "./package.js";
+import { awaitPackageLock, isInstalled, knownVersion, requireInstallable } from "./package.js";
+import { runCommand } from "./package.js";
 import { guarded, runsOldProgram } from "./recovery.js";
 
 interface UpgradeFacts {
@@ -20,8 +21,7 @@ interface UpgradeFacts {
 
 export async function inspectUpgrade(): Promise<UpgradeFacts> {
   const bases = connectedBases();
-  // After a power failure in dpkg, the package is known but not complete.
-  const known = query("dpkg-query", "-W", "-f", "${Version}", "session-mesh");
+  const known = knownVersion();
   if (bases.length === 0 || !known) throw setupError("SM_SITE_NOT_CONNECTED", {});
   const serves = bases.map(requireUnit).some(isActive);
   requireInstallable("next");
@@ -41,7 +41,8 @@ export async function inspectUpgrade(): Promise<UpgradeFacts> {
 }
 
 /** Tomcat's stop moves its users to the other hosts, before the sidecar restarts. */
-export function upgrade(): Promise<void> {
+export async function upgrade(): Promise<void> {
+  await awaitPackageLock("next");
   const all = connectedBases().map((base) => ({ base, unit: requireUnit(base) }));
   // An earlier package may have kept Tomcat from starting.
   const isDown = !all.some(({ unit }) => isActive(unit));
