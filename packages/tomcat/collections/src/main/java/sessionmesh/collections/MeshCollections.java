@@ -24,6 +24,7 @@ import java.util.Set;
  *       to empty it.
  *   <li>Get the view in each request, and do not store it. Only a view of the session that Spring
  *       injects into a bean can be stored.
+ *   <li>A view ends with its session. Copy the elements that you need after {@code invalidate}.
  *   <li>Each element is serialized separately. Keep an object in one collection only, and find it
  *       by its key or by {@code equals}.
  *   <li>Views are thread-safe. A call that reads and writes one element, such as {@code merge} or

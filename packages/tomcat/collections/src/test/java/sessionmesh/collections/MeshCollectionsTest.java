@@ -15,10 +15,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Enumeration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -181,6 +184,86 @@ class MeshCollectionsTest {
       each.removeAll(List.of("tea", "jam"));
       assertEquals("tea honey false", cursor.next() + " " + cursor.next() + " " + cursor.hasNext());
     }
+  }
+
+  @Test
+  void bulkRemovalsThatReadTheListGiveTheResultOfAnArrayList() {
+    List<Consumer<List<String>>> removals =
+        List.of(
+            list -> list.removeAll(list.subList(0, 2)),
+            list -> list.retainAll(list.subList(2, 4)),
+            list -> list.removeIf(each -> list.indexOf(each) < 2),
+            list -> list.removeIf(each -> list.size() > 2),
+            list -> list.removeIf(each -> Collections.frequency(list, each) > 1),
+            list -> list.subList(1, 4).removeIf(each -> list.indexOf(each) == 1),
+            list -> list.subList(1, 4).subList(1, 3).clear(),
+            list ->
+                assertThrows(
+                    NumberFormatException.class,
+                    () -> list.removeIf(each -> Long.parseLong(each) > 0)));
+    for (Consumer<List<String>> each : removals) {
+      List<String> plain = new ArrayList<>(List.of("1", "b", "c", "d", "e", "e"));
+      cart.clear();
+      cart.addAll(plain);
+      each.accept(plain);
+      each.accept(cart);
+      assertEquals(plain, cart, "removal " + removals.indexOf(each));
+    }
+  }
+
+  /** The other request always adds before it removes, so the list is never empty. */
+  @Test
+  void readsAtTheEndsDoNotFailBesideAWriter() throws InterruptedException {
+    var shared =
+        new MockHttpSession() {
+          @Override
+          public synchronized Object getAttribute(String name) {
+            return super.getAttribute(name);
+          }
+
+          @Override
+          public synchronized Enumeration<String> getAttributeNames() {
+            return super.getAttributeNames();
+          }
+
+          @Override
+          public synchronized void setAttribute(String name, Object value) {
+            super.setAttribute(name, value);
+          }
+
+          @Override
+          public synchronized void removeAttribute(String name) {
+            super.removeAttribute(name);
+          }
+        };
+    ElementList<String> list = (ElementList<String>) MeshCollections.<String>list(shared, "list");
+    list.add("tea");
+    Thread writer =
+        new Thread(
+            () -> {
+              for (int left = 20_000; left > 0; left--) {
+                list.add("tea");
+                list.removeFirst();
+              }
+            });
+    writer.start();
+    while (writer.isAlive()) {
+      assertEquals("tea tea tea", list.getFirst() + " " + list.get(0) + " " + list.getLast());
+      assertEquals(-1, list.lastIndexOf("jam"));
+      list.reversed().forEach(each -> assertEquals("tea", each));
+    }
+    writer.join();
+  }
+
+  @Test
+  void methodsOfJava21UseTheRightEnd() {
+    Collections.addAll(cart, "tea", "jam", "honey");
+    ElementList<String> list = (ElementList<String>) cart;
+    assertEquals(List.of("honey", "jam", "tea"), list.reversed());
+    assertEquals(List.of("tea", "honey"), List.of(list.getFirst(), list.getLast()));
+    assertEquals(List.of("honey", "tea"), List.of(list.removeLast(), list.removeFirst()));
+    assertEquals("jam", list.removeLast());
+    assertThrows(NoSuchElementException.class, list::getLast);
   }
 
   @Test
