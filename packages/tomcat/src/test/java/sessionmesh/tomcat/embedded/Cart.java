@@ -2,49 +2,46 @@ package sessionmesh.tomcat.embedded;
 
 import java.io.Serializable;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import javax.servlet.http.HttpSession;
 import sessionmesh.collections.MeshCollections;
 
 /** The example of docs/guides/JAVA-COLLECTIONS.md. */
 public class Cart {
-  public record Line(String product, long cents, int quantity) implements Serializable {
-    Line withQuantity(int count) {
-      return count < 1 ? null : new Line(product, cents, count); // null removes the line
-    }
-  }
+  /** One piece of a product. A quantity of three is three equal items. */
+  public record Item(String product, long cents) implements Serializable {}
 
-  private final Map<String, Line> byProduct;
+  private final List<Item> added;
 
   public Cart(HttpSession session) {
-    byProduct = MeshCollections.map(session, "cart");
+    added = MeshCollections.list(session, "items");
   }
 
-  public void add(String product, long cents) {
-    Line first = new Line(product, cents, 1);
-    byProduct.merge(product, first, (line, unused) -> line.withQuantity(line.quantity() + 1));
+  public List<Item> items() {
+    return new ArrayList<>(added);
   }
 
-  public void setQuantity(String product, int quantity) {
-    byProduct.computeIfPresent(product, (key, line) -> line.withQuantity(quantity));
+  public void add(Item item) {
+    added.add(item);
   }
 
-  public List<Line> lines() {
-    return new ArrayList<>(byProduct.values());
+  public void remove(Item item) {
+    added.remove(item);
+  }
+
+  public int quantityOf(Item item) {
+    return Collections.frequency(items(), item);
   }
 
   public long totalCents() {
-    return lines().stream().mapToLong(line -> line.cents() * line.quantity()).sum();
+    return items().stream().mapToLong(Item::cents).sum();
   }
 
-  public void checkOut(Consumer<List<Line>> payment) {
-    List<Line> ordered = lines();
+  public void checkOut(Consumer<List<Item>> payment) {
+    List<Item> ordered = items();
     payment.accept(ordered);
-    for (Line paid : ordered) {
-      byProduct.computeIfPresent(
-          paid.product(), (key, line) -> line.withQuantity(line.quantity() - paid.quantity()));
-    }
+    ordered.forEach(this::remove);
   }
 }

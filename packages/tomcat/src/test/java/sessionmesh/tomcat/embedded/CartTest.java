@@ -6,12 +6,10 @@ import static sessionmesh.kit.Patience.untilEquals;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
-import javax.servlet.http.HttpSession;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import sessionmesh.collections.MeshCollections;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Gate;
@@ -22,27 +20,38 @@ import sessionmesh.kit.Task;
 @ExtendWith(Cleanup.class)
 class CartTest {
   private static final String TESTS = "src/test/java/sessionmesh/tomcat/embedded/";
+  private static final Cart.Item TEA = new Cart.Item("tea", 10);
+  private static final Cart.Item JAM = new Cart.Item("jam", 100);
 
   private final Site site = new Site();
-  private final Browser user = new Browser();
+  private Browser user = new Browser();
 
   private String cartOn(Server server) throws Exception {
     Server.Code page =
         (request, response) -> {
-          Cart cart = new Cart(request.getSession());
-          return cart.lines().stream().map(line -> line.quantity() + " " + line.product()).toList()
-              + " "
+          Cart cart = new ConvertingCart(request.getSession());
+          return cart.quantityOf(TEA)
+              + " tea, "
+              + cart.quantityOf(JAM)
+              + " jam, "
               + cart.totalCents();
         };
     return server.serve(user.copy(), page).toString();
   }
 
-  @SuppressWarnings("PMD.UnnecessaryLocalBeforeReturn") // reason: the guide shows that line
-  private static int addUp(HttpSession session, String product) {
-    List<String> additions = MeshCollections.list(session, "additions");
-    additions.add(product);
-    int quantity = Collections.frequency(additions, product);
-    return quantity;
+  /** Each word is a request: +tea, -jam, pay or look. */
+  private void play(Server server, String steps) throws Exception {
+    for (String step : steps.split(" ")) {
+      Cart.Item item = step.endsWith("tea") ? TEA : JAM;
+      server.use(
+          user.copy(),
+          session -> {
+            Cart cart = new ConvertingCart(session);
+            if (step.startsWith("+")) cart.add(item);
+            if (step.startsWith("-")) cart.remove(item);
+            if (step.equals("pay")) cart.checkOut(items -> {});
+          });
+    }
   }
 
   private static String textOf(String path) throws Exception {
@@ -52,52 +61,73 @@ class CartTest {
   @Test
   void examplesInTheGuideMatchTheTestedCode() throws Exception {
     String guide = textOf("../../docs/guides/JAVA-COLLECTIONS.md");
-    String tested = textOf(TESTS + "Cart.java") + textOf(TESTS + "CartTest.java");
-    for (String heading : List.of("Port the cart", "Quantities that add up")) {
+    String tested = textOf(TESTS + "Cart.java") + textOf(TESTS + "ConvertingCart.java");
+    for (String heading : List.of("Port the cart", "Keep the existing carts")) {
       String example = guide.split(heading + " ")[1].split("```(java)?")[1];
       assertTrue(tested.contains(example), example);
     }
   }
 
   @Test
-  void bothSidesOfAPartitionKeepTheirAdditionsRemovalsAndEdits() throws Exception {
+  void partitionKeepsAdditionsAndBringsNoPaidItemBack() throws Exception {
+    // The teas in an old cart, the steps before the cut and on each side, and the result.
+    String[][] plays = {
+      {"0", "look", "+tea +tea +tea", "+tea", "4 tea, 0 jam, 40"},
+      {"0", "+tea", "-tea", "+jam", "0 tea, 1 jam, 100"},
+      {"0", "+tea", "pay", "+tea", "1 tea, 0 jam, 10"},
+      {"0", "+tea", "+tea pay", "+tea", "1 tea, 0 jam, 10"},
+      {"0", "+tea +tea +tea", "-tea", "-tea", "2 tea, 0 jam, 20"},
+      {"2", "look", "pay", "look +jam", "0 tea, 1 jam, 100"},
+      {"2", "+jam", "pay", "-tea +tea", "1 tea, 0 jam, 10"},
+      {"3", "look", "-tea", "+jam", "2 tea, 1 jam, 120"}
+    };
     Pair pair = new Pair();
     Server near = site.start(manager -> manager.setPort(pair.near.port));
     Server far = site.start(manager -> manager.setPort(pair.far.port));
-    for (String each : List.of("bread", "jam")) near.use(user, it -> new Cart(it).add(each, 100));
-    untilEquals("[1 bread, 1 jam] 200", () -> cartOn(far));
+    List<Browser> users = Stream.generate(Browser::new).limit(plays.length).toList();
+    for (int at = 0; at < plays.length; at++) {
+      user = users.get(at);
+      int oldTeas = Integer.parseInt(plays[at][0]);
+      near.set(user, "cart", oldTeas == 0 ? null : new OldCart(TEA, oldTeas));
+      play(near, plays[at][1]);
+      untilEquals(cartOn(near), () -> cartOn(far));
+    }
     pair.cut();
-    near.use(user.copy(), session -> new Cart(session).add("tea", 10));
-    far.use(user.copy(), session -> new Cart(session).add("honey", 1));
-    far.use(user.copy(), session -> new Cart(session).setQuantity("bread", 0));
-    far.use(user.copy(), session -> new Cart(session).setQuantity("jam", 3));
-    near.use(user.copy(), session -> new Cart(session).add("bread", 100));
-    for (Server each : List.of(near, far)) each.use(user.copy(), session -> addUp(session, "tea"));
+    for (int at = 0; at < plays.length; at++) {
+      user = users.get(at);
+      play(near, plays[at][2]);
+      play(far, plays[at][3]);
+    }
     pair.heal();
-    for (Server each : List.of(near, far))
-      untilEquals("[3 jam, 1 tea, 1 honey] 311", () -> cartOn(each));
-    Server.Code third = (request, response) -> addUp(request.getSession(), "tea");
-    Server.Code count =
-        (request, response) -> MeshCollections.list(request.getSession(), "additions").size();
-    untilEquals("2", () -> near.serve(user, count).toString());
-    assertEquals("3", near.serve(user, third).toString());
+    for (int at = 0; at < plays.length; at++) {
+      user = users.get(at);
+      for (Server each : List.of(near, far)) untilEquals(plays[at][4], () -> cartOn(each));
+    }
+  }
+
+  @Test
+  void checkoutHidesAnOldCartFromThePreviousRelease() throws Exception {
+    Server one = site.start();
+    one.set(user, "cart", new OldCart(TEA, 2));
+    play(one, "pay");
+    assertEquals("null", one.get(user, "cart"));
   }
 
   @Test
   void checkoutKeepsWhatWasAddedDuringThePayment() throws Exception {
     Server one = site.start();
-    for (String each : List.of("bread", "jam")) one.use(user, it -> new Cart(it).add(each, 100));
+    one.use(user, session -> new Cart(session).add(JAM));
     Gate gate = new Gate();
     Server.Code checkout =
         (request, response) -> {
-          new Cart(request.getSession()).checkOut(lines -> gate.pass());
+          new Cart(request.getSession()).checkOut(items -> gate.pass());
           return "ok";
         };
     Task<Browser.Page> slow = one.begin(user, "/", gate, checkout);
-    for (String each : List.of("jam", "tea")) one.use(user, it -> new Cart(it).add(each, 100));
+    play(one, "+jam +tea");
     gate.open();
     slow.result();
-    assertEquals("[1 jam, 1 tea] 200", cartOn(site.start()));
+    assertEquals("1 tea, 1 jam, 110", cartOn(site.start()));
   }
 
   @Test
