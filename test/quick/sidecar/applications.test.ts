@@ -120,6 +120,15 @@ test("status names a servlet that has failed on another machine, until it has st
   expect(await a.status()).toMatch(/^0 No problem found/);
 });
 
+test("status names the attributes that share a changed object on another machine", async () => {
+  const [a, b] = await twoMachines();
+  await Promise.all([a, b].map((it) => it.report("/shop", "serving")));
+  await b.redis.call("MESH.FACTS", "/shop", "sharedObjects", "current\torders\nuser\tcart");
+  expect(await a.status()).toMatch(
+    /\/shop on b has changed objects .*: "current" \(also in "orders"\), "user" \(also in "cart"\)/,
+  );
+});
+
 test("a command by user gives no all-clear while an application cannot tell its users", async () => {
   const [a, b] = await twoMachines();
   const tell = async (machine: typeof a, name: string, logins: string) => {

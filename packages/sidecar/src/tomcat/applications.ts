@@ -22,6 +22,7 @@ const FORGOTTEN_MS: Millis = 86_400_000;
 const APPLICATIONS_MAX = 64;
 const TEXT_LENGTH_MAX = 100;
 const SERVLETS_MAX = 8;
+const SHARED_OBJECTS_MAX = 8;
 
 /** Names of attributes may come from users. The rarer ones are counted together. */
 const ATTRIBUTES_MAX = 16;
@@ -128,6 +129,9 @@ export class Applications implements LocalApplications {
       const { isDeploying, checksStoppedAtMs, heardAtMs, facts } = entry;
       const overlapped = entry.overlapped.list();
       const failedServlets = facts?.failedServlets?.slice(0, SERVLETS_MAX).map(bounded) ?? [];
+      const sharedObjects = (facts?.sharedObjects ?? [])
+        .slice(0, SHARED_OBJECTS_MAX)
+        .map(({ name, holder }) => ({ name: bounded(name), holder: bounded(holder) }));
       const application = {
         ...entry.application,
         ...this.#tomcatOf(entry),
@@ -138,6 +142,7 @@ export class Applications implements LocalApplications {
         ...(facts?.overlaps !== undefined && { overlaps: facts.overlaps }),
         ...(facts?.logins && { logins: facts.logins }),
         ...(overlapped.length > 0 && { overlapped }),
+        ...(sharedObjects.length > 0 && { sharedObjects }),
         ...(failedServlets.length > 0 && { failedServlets }),
         ...(facts?.uncheckedMs === 0 &&
           facts.checkIntervalMs !== undefined && { checkIntervalMs: facts.checkIntervalMs }),
@@ -223,6 +228,9 @@ function withAttributesMax(application: Application, max: number): Application {
     localAttributes: commonest(application.localAttributes, max),
     unreadableAttributes: commonest(application.unreadableAttributes, max),
     ...(application.overlapped && { overlapped: application.overlapped.slice(0, max || 1) }),
+    ...(application.sharedObjects && {
+      sharedObjects: application.sharedObjects.slice(0, max || 1),
+    }),
     ...(application.failedServlets && {
       failedServlets: application.failedServlets.slice(0, max || 1),
     }),

@@ -53,6 +53,7 @@ export interface TomcatFacts {
   readonly overlaps?: number | undefined;
   /** The attributes of the latest ones. */
   readonly overlapped?: readonly Overlap[];
+  readonly sharedObjects?: Application["sharedObjects"];
   /** How many requests had to wait for a request on a leaving Tomcat. */
   readonly handOverWaits?: number | undefined;
   /** How many of those went on before that request had ended. */

@@ -31,6 +31,12 @@ export interface Overlap {
   readonly agoMs: Millis;
 }
 
+/** An attribute whose object was changed while the attribute `holder` referred to it. */
+export interface SharedObject {
+  readonly name: string;
+  readonly holder: string;
+}
+
 /** How often something has happened to an attribute since the last deploy. */
 export interface AttributeCount {
   readonly name: string;
@@ -69,6 +75,8 @@ export interface Application {
   readonly overlaps?: number;
   /** The attributes of such saves in the last hour, the latest first. Absent if there are none. */
   readonly overlapped?: readonly Overlap[];
+  /** Since the last deploy. Absent if there are none. */
+  readonly sharedObjects?: readonly SharedObject[];
   /** The `load-on-startup` servlets that have not started. Absent if there are none. */
   readonly failedServlets?: readonly string[];
   /**

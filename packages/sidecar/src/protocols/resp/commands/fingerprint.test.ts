@@ -1,5 +1,11 @@
 import { expect, test } from "vitest";
-import { areStrangers, FINGERPRINT, fingerprintOf, strangerTo } from "./fingerprint.js";
+import {
+  areStrangers,
+  FINGERPRINT,
+  fingerprintOf,
+  isUncertain,
+  strangerTo,
+} from "./fingerprint.js";
 
 const of = (title: string, ...files: string[]): string => fingerprintOf("tomcat:/:", title, files);
 
@@ -61,4 +67,13 @@ test("a stranger stops no application that already runs beside it", () => {
   expect(strangerTo(of("Shop"), [staff!])).toBe(staff);
   expect(strangerTo(of("Shop"), [blank!, staff!])).toBe(staff);
   expect(strangerTo(of("Shop"), [shop!, staff!])).toBeUndefined();
+});
+
+test("a difference is certain only if both applications have five names", () => {
+  const [shop, staff] = [of("Shop", ...classes(0, 5)), of("Staff", ...classes(5, 10))];
+  const holding = of("Maintenance", ...classes(10, 14));
+  expect([isUncertain(shop, holding), isUncertain(holding, shop)]).toEqual([true, true]);
+  expect(isUncertain(shop, staff)).toBe(false);
+  const running = [holding, staff].map((fingerprint) => ({ fingerprint }));
+  expect(strangerTo(shop, running)).toBe(running[1]);
 });

@@ -22,6 +22,9 @@ const SHARED_NAMES_MIN = 5;
 /** Fewer names tell nothing, because one release can rename them all. */
 const NAMES_MIN = 3;
 
+/** An application with fewer names may be a holding page, or a release that has renamed them. */
+const CERTAIN_NAMES_MIN = 5;
+
 /** Those of Tomcat's own ROOT, of Maven's archetype and of Spring Boot. */
 const STOCK_TITLES = ["welcome to tomcat", "archetype created web application", "application"];
 
@@ -99,18 +102,24 @@ export function areStrangers(one: string, other: string): boolean {
   return words.of === 0 && of >= NAMES_MIN && shared < of / 2;
 }
 
+/** Whether either application is too small for a difference to keep the other from starting. */
+export function isUncertain(one: string, other: string): boolean {
+  return [one, other].some((each) => parse(each).names.length < CERTAIN_NAMES_MIN);
+}
+
 /**
- * Returns a running application that `own` must not start beside. A stranger does not count if a
- * release of `own` already runs beside it, since a refusal would then end no leak.
+ * Returns a running application that differs from `own`, and prefers a certain one. A stranger does
+ * not count if a release of `own` already runs beside it, since a refusal would then end no leak.
  */
 export function strangerTo<Running extends { readonly fingerprint: string }>(
   own: string,
   running: readonly Running[],
 ): Running | undefined {
   const releases = running.filter(({ fingerprint }) => !areStrangers(own, fingerprint));
-  return running.find(
+  const strangers = running.filter(
     ({ fingerprint }) =>
       areStrangers(own, fingerprint) &&
       !releases.some((release) => areStrangers(release.fingerprint, fingerprint)),
   );
+  return strangers.find(({ fingerprint }) => !isUncertain(own, fingerprint)) ?? strangers[0];
 }

@@ -29,7 +29,7 @@ import {
 } from "../../reply.js";
 import { namesakesIn, namesakesOfPeers } from "../../../tomcat/namesakes.js";
 import { type Command, command, type CommandContext } from "../command.js";
-import { FINGERPRINT, fingerprintOf, scopeOf, strangerTo } from "./fingerprint.js";
+import { FINGERPRINT, fingerprintOf, isUncertain, scopeOf, strangerTo } from "./fingerprint.js";
 import { parseNatural } from "./numbers.js";
 
 const FIXED_ARGUMENTS = 7;
@@ -113,6 +113,9 @@ function facts(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
       const [, agoMs, name] = /^(\d{1,15}) (.*)/s.exec(each) ?? [];
       return name === undefined ? [] : { name, agoMs: Number(agoMs) };
     }),
+    sharedObjects: [...text("sharedObjects").matchAll(/^(.*)\t(.*)$/gm)].map(
+      ([, name = "", holder = ""]) => ({ name, holder }),
+    ),
     handOverWaits: number("handOverWaits"),
     handOverTimeouts: number("handOverTimeouts"),
     logins: (["known", "unknown", "unseen"] as const).find((each) => each === text("logins")),
@@ -142,7 +145,10 @@ async function hasKey(args: readonly Buffer[], { keyspace }: CommandContext): Pr
   return cluster.members.every(({ report }) => report) ? ONE : NULL;
 }
 
-/** Replies with the application's fingerprint, this node, and where a different one has its keys. */
+/**
+ * Replies with the application's fingerprint, this node, where a different one has its keys, and
+ * whether that difference is uncertain.
+ */
 async function namesake(args: readonly Buffer[], { keyspace }: CommandContext): Promise<Reply> {
   const text = (at: number, max: number): string => args[at]?.toString("utf8", 0, max) ?? "";
   const [keyPrefix, base] = [text(1, PATH_BYTES_MAX), text(2, PATH_BYTES_MAX)];
@@ -156,7 +162,12 @@ async function namesake(args: readonly Buffer[], { keyspace }: CommandContext): 
   const beside = applications.facts().filter(({ catalinaBase }) => catalinaBase !== base);
   const running = [...namesakesIn(beside, mesh.node, scope), ...ofPeers];
   const stranger = strangerTo(fingerprint, running);
-  return array([bulk(fingerprint), bulk(mesh.node), stranger ? bulk(placesOf([stranger])) : NULL]);
+  return array([
+    bulk(fingerprint),
+    bulk(mesh.node),
+    stranger ? bulk(placesOf([stranger])) : NULL,
+    stranger && isUncertain(fingerprint, stranger.fingerprint) ? ONE : ZERO,
+  ]);
 }
 
 export const reportCommands: readonly Command[] = [

@@ -52,11 +52,13 @@ class NamesakeTest {
   }
 
   private static Path shop() throws Exception {
-    return directoryOf("index.jsp", "cart.jsp", "WEB-INF/classes/shop/Checkout.class");
+    return directoryOf(
+        "index.jsp", "cart.jsp", "pay.jsp", "item.jsp", "WEB-INF/classes/shop/Checkout.class");
   }
 
   private static Path staff() throws Exception {
-    return warOf("index.jsp", "payroll.jsp", "WEB-INF/classes/staff/Leave.class");
+    return warOf(
+        "index.jsp", "payroll.jsp", "desk.jsp", "team.jsp", "WEB-INF/classes/staff/Leave.class");
   }
 
   private Server start(Path files, String title, Consumer<MeshManager> options) throws Exception {
@@ -141,10 +143,26 @@ class NamesakeTest {
   }
 
   @Test
-  void displayNameTellsSmallApplicationsApart() throws Exception {
+  void displayNameTellsSimilarApplicationsApart() throws Exception {
     startShop("Shop 1.0");
-    assertFalse(runs(start(shop(), "Staff 1.0", DEFAULTS)));
-    assertEquals("ada", start(shop(), "Shop 2.0-beta", DEFAULTS).get(user, "user"));
+    Path similar = directoryOf("index.jsp", "cart.jsp", "pay.jsp", "item.jsp", "desk.jsp");
+    assertFalse(runs(start(similar, "Staff 1.0", DEFAULTS)));
+    assertEquals("ada", start(similar, "Shop 2.0-beta", DEFAULTS).get(user, "user"));
+  }
+
+  @Test
+  void holdingPageStartsBesideTheShopAndIsLogged() throws Exception {
+    startShop("Shop");
+    assertTrue(runs(start(directoryOf("index.html"), "Maintenance", DEFAULTS)));
+    assertEquals(1, logs.with(CODE).size());
+  }
+
+  @Test
+  void shopStartsBesideAHoldingPage() throws Exception {
+    start(directoryOf("a.jsp", "b.jsp", "c.jsp", "d.jsp"), "Maintenance", DEFAULTS);
+    until("the holding page has reported", this::isAnyReported);
+    assertTrue(runs(start(shop(), "Shop", DEFAULTS)));
+    logs.await(CODE);
   }
 
   @Test

@@ -55,7 +55,10 @@ public final class NamesakeCheck {
     this(context, OwnFiles.of(context), "`application` in a Manager of this application");
   }
 
-  /** Throws if a different application runs with these keys. Without an answer, it returns. */
+  /**
+   * Throws if a different application runs with these keys. It only logs one that may be a holding
+   * page or a release. Without an answer, it returns.
+   */
   public void refuseStranger(String name, String keyPrefix, Supplier<ReportClient> clients)
       throws LifecycleException {
     if (displayName.isEmpty() && files.isEmpty()) return;
@@ -66,8 +69,11 @@ public final class NamesakeCheck {
             return client.compare(keyPrefix, context.getCatalinaBase(), displayName, files);
           }
         };
-    Optional<String> problem = ask();
-    if (problem.isPresent()) throw new LifecycleException(problem.get());
+    Optional<Comparison> found = askForStranger();
+    if (found.isPresent() && !found.get().isUncertain)
+      throw new LifecycleException(problemOf(found.get()));
+    found.map(this::problemOf).ifPresent(LOG::error);
+    isSettled = found.isPresent();
   }
 
   /**
@@ -77,7 +83,7 @@ public final class NamesakeCheck {
   public List<Object> facts() {
     boolean isLast = fingerprint != null && System.nanoTime() - askedAtNanos >= REPEAT_AFTER_NANOS;
     if (!isSettled && question != null && (fingerprint == null || isLast)) {
-      Optional<String> problem = ask();
+      Optional<String> problem = askForStranger().map(this::problemOf);
       problem.ifPresent(LOG::error);
       isSettled = isLast || problem.isPresent();
     }
@@ -86,12 +92,14 @@ public final class NamesakeCheck {
         : Arrays.asList("fingerprint", fingerprint);
   }
 
-  private Optional<String> ask() {
+  private Optional<Comparison> askForStranger() {
     Optional<Comparison> answer = question.get();
     askedAtNanos = System.nanoTime();
     answer.ifPresent(it -> fingerprint = it.fingerprint);
-    return answer
-        .filter(it -> !it.stranger.isEmpty())
-        .map(it -> Problem.SM_TOMCAT_NAMESAKE.message(name, it.node, it.stranger, setting, name));
+    return answer.filter(it -> !it.stranger.isEmpty());
+  }
+
+  private String problemOf(Comparison found) {
+    return Problem.SM_TOMCAT_NAMESAKE.message(name, found.node, found.stranger, setting, name);
   }
 }

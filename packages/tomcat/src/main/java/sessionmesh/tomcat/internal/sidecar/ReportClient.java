@@ -40,10 +40,14 @@ public final class ReportClient implements AutoCloseable {
     /** Where a different application runs with the same keys, or empty if none does. */
     public final String stranger;
 
+    /** Whether either application is too small to be sure that they differ. */
+    public final boolean isUncertain;
+
     private Comparison(Object[] reply) {
       fingerprint = Replies.text(reply[0]);
       node = Replies.text(reply[1]);
       stranger = Replies.text(reply[2]);
+      isUncertain = reply.length > 3 && Replies.number(reply[3]) == 1;
     }
   }
 

@@ -1,0 +1,3 @@
+package sessionmesh.staff;
+
+class Desks {}
