@@ -64,6 +64,8 @@ export interface TomcatToConnect {
   readonly hasUsers: boolean;
   /** The applications that run in a plain Tomcat, if they were looked at. */
   readonly running?: readonly string[];
+  /** What the survey of its sessions has found. */
+  readonly warnings?: readonly string[];
   /** The shared names of the applications that have failed in a connected Tomcat. */
   readonly failed?: readonly string[];
 }
@@ -105,6 +107,7 @@ export async function inspect(question: Question): Promise<HostFacts> {
       ? await attempt(() => tryApache(connectors, paths, question.site))
       : undefined;
   const warnings = [
+    ...(tomcat?.warnings ?? []),
     ...(connectors.every(({ scheme }) => scheme === "ajp") ? [NO_HTTP] : []),
     ...(ports && / cache_module /.test(query("apache2ctl", "-M") ?? "") ? [CACHE] : []),
     ...(tomcat && !tomcat.isConnected ? stopAdvice(tomcat.base, findUnit(tomcat.base)) : []),

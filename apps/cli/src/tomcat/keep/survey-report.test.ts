@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { linesOf, resultOf, summaryOf, verdictOf } from "./survey-report.js";
+import { linesOf, resultOf, sharedValueWarnings, summaryOf, verdictOf } from "./survey-report.js";
 
 const manager = "org.apache.catalina.ha.session.DeltaManager";
 const SHOP = {
@@ -52,4 +52,18 @@ test("a lost inherited field passes with a note, and the last line gives no all-
   expect(verdictOf([app])).toBe("passed");
   expect(linesOf(app).join("\n")).toMatch(/Note: "team".*Customer.*Base\.id.*\n +Make that/);
   expect(summaryOf([app])).toMatch(/^Some values of \/shop will lose inherited [^.]*\. Pages/);
+});
+
+test("an object under two attributes is named with both, and the last line gives no all-clear", () => {
+  const lines = ["found 2 SHARED user User cart", "sizes 9 9 1 2 3 true false"];
+  const app = resultOf(
+    SHOP,
+    false,
+    lines.map((line) => line.split(" ")),
+  );
+  const sentence = /"user" \(User\) in 2 sessions is also part of "cart"\..*\s+Store the object/;
+  expect([app.notJudged, verdictOf([app])]).toEqual([[], "passed"]);
+  expect(linesOf(app).join("\n")).toMatch(sentence);
+  expect(sharedValueWarnings(app)).toEqual([expect.stringMatching(sentence)]);
+  expect(summaryOf([app])).toMatch(/^Some objects of \/shop will split in two[^.]*\. Pages/);
 });

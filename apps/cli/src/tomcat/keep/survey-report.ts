@@ -42,6 +42,10 @@ const INHERITS = "inherited";
 const INHERITED_REMEDY =
   "Make that superclass Serializable, declare the fields in the entity itself, or store only the entity's ID.";
 
+const SHARES = "shared";
+const SHARED_REMEDY =
+  "Store the object under one name, and refer to it by its ID elsewhere. See docs/guides/TOMCAT-APPLICATION.md#one-object-under-two-names";
+
 const EFFECTS = {
   lost: "Users lose this value at each restart or deploy, and lack it on another Tomcat. If it holds their login, they are logged out.",
   error:
@@ -67,6 +71,12 @@ interface LostFields extends Pick<Finding, "attribute" | "type" | "culprit" | "s
   readonly fields: readonly string[];
 }
 
+/** An attribute whose value another attribute refers to. */
+interface SharedObject extends Pick<Finding, "attribute" | "type" | "sessions"> {
+  /** The other attribute. Null as for `attribute`. */
+  readonly holder: string | null;
+}
+
 /** One application, as `--json` prints it. */
 export interface Surveyed extends Pick<ListedApplication, "name" | "manager" | "sessions"> {
   readonly hasOwnManager: boolean;
@@ -76,6 +86,7 @@ export interface Surveyed extends Pick<ListedApplication, "name" | "manager" | "
   readonly notJudged: readonly Finding[];
   readonly activationListeners: readonly Pick<Finding, "attribute" | "type" | "sessions">[];
   readonly lostFields: readonly LostFields[];
+  readonly sharedObjects: readonly SharedObject[];
   readonly hasMoreFindings: boolean;
 }
 
@@ -128,7 +139,7 @@ export function resultOf(
       .filter(({ reason }) => FAULTS.has(reason))
       .map((each) => ({ ...each, effect: effectOf(each) })),
     notJudged: findings.filter(
-      ({ reason }) => !FAULTS.has(reason) && reason !== LISTENS && reason !== INHERITS,
+      ({ reason }) => !FAULTS.has(reason) && ![LISTENS, INHERITS, SHARES].includes(reason),
     ),
     activationListeners: findings
       .filter(({ reason }) => reason === LISTENS)
@@ -141,6 +152,14 @@ export function resultOf(
         culprit: each.culprit,
         fields: each.field?.split(", ") ?? [],
         sessions: each.sessions,
+      })),
+    sharedObjects: findings
+      .filter(({ reason }) => reason === SHARES)
+      .map(({ attribute, type, culprit, sessions: count }) => ({
+        attribute,
+        type,
+        holder: culprit || null,
+        sessions: count,
       })),
     hasMoreFindings,
   };
@@ -168,6 +187,7 @@ export function linesOf(app: Surveyed): string[] {
       `Note: ${subjectOf(each)}: ${each.culprit} inherits fields from a class that is not Serializable (${each.fields.join(", ")}), so they are lost in a failover or restart.`,
       `  ${INHERITED_REMEDY}`,
     ]),
+    ...app.sharedObjects.flatMap((each) => [`Note: ${sharingOf(each)}`, `  ${SHARED_REMEDY}`]),
     ...app.activationListeners.map((each) => `Note: ${subjectOf(each)} ${LISTENER_NOTE}`),
     app.hasMoreFindings && "There are more findings. Correct these, and check again.",
     app.hasOwnManager && "It has a <Manager> of its own, and is shared only if you remove that.",
@@ -181,10 +201,23 @@ export function linesOf(app: Surveyed): string[] {
   ];
 }
 
+/** What the administrator must know before the application is connected. */
+export function sharedValueWarnings({ name, sharedObjects }: Surveyed): string[] {
+  const sentences = sharedObjects.map(sharingOf);
+  return sentences.length > 0 ? [`${name}: ${[...sentences, SHARED_REMEDY].join(" ")}`] : [];
+}
+
+function sharingOf(shared: SharedObject): string {
+  return `${subjectOf(shared)} is also part of ${nameOf(shared.holder)}. After a failover or restart they are two objects, and a change reaches only one.`;
+}
+
+function nameOf(attribute: string | null): string {
+  if (attribute === null) return "an attribute with a computed name";
+  return attribute === PRINCIPAL ? "Tomcat's login" : `"${attribute}"`;
+}
+
 function subjectOf({ attribute, type, sessions }: Surveyed["activationListeners"][number]): string {
-  const named = attribute === null ? "an attribute with a computed name" : `"${attribute}"`;
-  const what = attribute === PRINCIPAL ? "Tomcat's login" : named;
-  return `${what} (${type}) in ${amount(sessions)}`;
+  return `${nameOf(attribute)} (${type}) in ${amount(sessions)}`;
 }
 
 function sentenceOf(finding: Finding): string {
@@ -205,9 +238,13 @@ export function summaryOf(all: readonly Surveyed[]): string {
   );
   const caveat = open.length > 0 ? ` Some values of ${names(open)} were not judged.` : "";
   const losing = all.filter(({ lostFields }) => lostFields.length > 0);
-  const result =
-    losing.length > 0
-      ? `Some values of ${names(losing)} will lose inherited fields in a failover or restart.`
-      : "Found no value that cannot be shared.";
+  const splitting = all.filter(({ sharedObjects }) => sharedObjects.length > 0);
+  const harms = [
+    losing.length > 0 &&
+      `Some values of ${names(losing)} will lose inherited fields in a failover or restart.`,
+    splitting.length > 0 &&
+      `Some objects of ${names(splitting)} will split in two in a failover or restart.`,
+  ].filter(Boolean);
+  const result = harms.join(" ") || "Found no value that cannot be shared.";
   return `${result}${caveat} Pages that these users have not opened may store others.`;
 }

@@ -101,6 +101,10 @@ public final class BindingTracker {
         });
   }
 
+  public boolean hasBoundValue() {
+    return !bound.isEmpty();
+  }
+
   /** Removes and unbinds the values that only this Tomcat has. */
   public void unbindLocal() {
     content.removeLocal().forEach(this::dropLocal);

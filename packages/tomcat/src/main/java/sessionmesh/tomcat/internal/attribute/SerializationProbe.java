@@ -9,6 +9,8 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.ConcurrentModificationException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
 import sessionmesh.tomcat.internal.value.LostFields;
+import sessionmesh.tomcat.internal.value.RecallingOutput;
 import sessionmesh.tomcat.internal.value.SizeLimit;
 
 /**
@@ -76,7 +79,9 @@ public final class SerializationProbe {
     /** Only a note: the value gets {@code sessionWillPassivate} after each request that uses it. */
     ACTIVATION,
     /** Only a note: an object in the value has {@link LostFields}. */
-    INHERITED
+    INHERITED,
+    /** Only a note: another attribute refers to the value, and gets a copy in a failover. */
+    SHARED
   }
 
   public long byteCount;
@@ -93,24 +98,38 @@ public final class SerializationProbe {
   /** The classes of the written objects that have {@link LostFields}. */
   public final Set<Class<?>> classesWithLostFields = new LinkedHashSet<>();
 
+  /** Those of the other attributes' values to which this value refers. */
+  public Set<Object> heldValues = Collections.emptySet();
+
   /** The objects written so far, up to {@code OBJECTS_MAX}. */
   private final List<Object> written = new ArrayList<>();
 
   private final Object value;
+  private final Collection<Object> otherValues;
   private Object unserializable;
   private Object lastLockingObject;
   private boolean hasQueue;
+  private boolean isWritten;
   private volatile boolean isAbandoned;
 
   public SerializationProbe(Object value) {
+    this(value, Collections.emptyList());
+  }
+
+  /** Creates a probe that also finds the {@link #heldValues} among {@code otherValues}. */
+  public SerializationProbe(Object value, Collection<Object> otherValues) {
+    this.otherValues = otherValues;
     this.value = value;
   }
 
   /** Serializes the value. This runs application code, which may never return. */
   public void run() {
     String type = value.getClass().getName();
-    try (ObjectOutputStream out = new InspectingOutput()) {
+    try (RecallingOutput out = new InspectingOutput()) {
       out.writeObject(value);
+      out.flush();
+      isWritten = true;
+      heldValues = out.writtenAmong(otherValues);
     } catch (StackOverflowError error) {
       recordReason(Reason.DEEP, type);
     } catch (IOException | RuntimeException | LinkageError | AssertionError error) {
@@ -239,15 +258,15 @@ public final class SerializationProbe {
     }
   }
 
-  private final class InspectingOutput extends ObjectOutputStream {
+  private final class InspectingOutput extends RecallingOutput {
     InspectingOutput() throws IOException {
       super(new CountingStream());
       enableReplaceObject(true);
     }
 
     @Override
-    protected Object replaceObject(Object next) {
-      return next == null ? null : inspect(next);
+    protected Object replacementOf(Object next) {
+      return inspect(next);
     }
   }
 
@@ -259,6 +278,7 @@ public final class SerializationProbe {
 
     @Override
     public void write(byte[] part, int from, int length) {
+      if (isWritten) return;
       byteCount += length;
       if (isAbandoned || byteCount > BYTES_MAX) throw new CancellationException();
     }

@@ -3,6 +3,7 @@ package sessionmesh.tomcat.internal.keep;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,6 +20,7 @@ import org.apache.catalina.Manager;
 import org.apache.catalina.session.StandardSession;
 import sessionmesh.tomcat.internal.attribute.SerializationProbe;
 import sessionmesh.tomcat.internal.attribute.SerializationProbe.Reason;
+import sessionmesh.tomcat.internal.attribute.SharedValues;
 import sessionmesh.tomcat.internal.container.Activation;
 import sessionmesh.tomcat.internal.login.LoginCodec;
 import sessionmesh.tomcat.internal.value.AttributeCodec;
@@ -44,7 +46,8 @@ public final class Survey {
 
   /**
    * The number of sessions with each finding. A key lists the reason, the attribute's name, its
-   * class, the class at fault, and the field at fault.
+   * class, the class at fault, and the field at fault. For a shared value, the attribute that
+   * refers to it takes the place of the class at fault.
    */
   public final Map<List<String>, Integer> findings = new LinkedHashMap<>();
 
@@ -52,6 +55,7 @@ public final class Survey {
   public boolean isTruncated;
 
   private final LiveSessionReader reader;
+  private final Constants constants;
   private final ExecutorService workers;
   private final BooleanSupplier isCancelled;
   private final long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
@@ -62,6 +66,7 @@ public final class Survey {
   public Survey(Manager manager, ClassLoader loader, BooleanSupplier isCancelled) {
     this.isCancelled = isCancelled;
     reader = new LiveSessionReader(manager);
+    constants = new Constants(reader.sessions.subList(0, Math.min(sessionCount(), SESSIONS_MAX)));
     workers = Executors.newCachedThreadPool(work -> newWorkerThread(work, loader));
   }
 
@@ -103,6 +108,7 @@ public final class Survey {
   private void surveySession(StandardSession session, Set<List<String>> found) {
     Map<String, Object> values = LiveSessionReader.attributesOf(session);
     if (values == null) return;
+    Map<String, Object> changeable = changeableAmong(values);
     values.computeIfAbsent(LoginCodec.DISPLAY_NAME, name -> session.getPrincipal());
     long bytes = 0;
     long shareable = 0;
@@ -114,16 +120,23 @@ public final class Survey {
       Object value = each.getValue();
       if (Activation.isActivationListener(value) && value instanceof Serializable)
         found.add(finding(Reason.ACTIVATION, name, value, value.getClass().getName(), ""));
-      SerializationProbe probe = tryProbe(name, value);
+      Map<String, Object> others = new LinkedHashMap<>(changeable);
+      others.keySet().removeIf(other -> other.equals(name) || !SharedValues.mayHold(name));
+      SerializationProbe probe = tryProbe(name, value, others.values());
       // Try once more, because a request may have been changing the value.
       if (probe != null && (probe.reason == Reason.BUSY || probe.reason == Reason.THROWS))
-        probe = tryProbe(name, value);
+        probe = tryProbe(name, value, others.values());
       if (probe == null) {
         found.add(finding(Reason.BUSY, name, value, value.getClass().getName(), ""));
         continue;
       }
       for (Class<?> type : probe.classesWithLostFields)
         found.add(finding(Reason.INHERITED, name, value, type.getName(), LostFields.of(type)));
+      Set<Object> heldValues = probe.heldValues;
+      others.values().removeIf(held -> !heldValues.contains(held));
+      others.forEach(
+          (other, held) ->
+              found.add(finding(Reason.SHARED, other, held, reader.displayName(name), "")));
       if (probe.reason == null) {
         shareable += probe.byteCount;
         if (probe.byteCount > largestBytes) largest = name;
@@ -141,12 +154,27 @@ public final class Survey {
     found.add(finding(Reason.LARGE, largest, value, value.getClass().getName(), ""));
   }
 
+  /** Returns the attributes for whose values it matters that another attribute refers to them. */
+  private Map<String, Object> changeableAmong(Map<String, Object> values) {
+    Map<String, Object> found = new LinkedHashMap<>();
+    for (Map.Entry<String, Object> each : values.entrySet()) {
+      if (found.size() == SharedValues.CANDIDATES_MAX) break;
+      Object value = each.getValue();
+      if (SharedValues.mayBeHeld(each.getKey(), value) && !constants.contains(value))
+        found.put(each.getKey(), value);
+    }
+    return found;
+  }
+
   /**
    * Tries to serialize a value. Returns null if that times out, or has repeatedly done so before.
    */
-  private SerializationProbe tryProbe(String name, Object value) {
-    SerializationProbe probe = new SerializationProbe(value);
-    if (AttributeCodec.isImmutable(value)) {
+  private SerializationProbe tryProbe(String name, Object value, Collection<Object> otherValues) {
+    boolean isImmutable = AttributeCodec.isImmutable(value);
+    SerializationProbe probe =
+        new SerializationProbe(
+            value, isImmutable ? Collections.emptyList() : new ArrayList<>(otherValues));
+    if (isImmutable) {
       probe.run();
       return probe;
     }

@@ -3,7 +3,6 @@ package sessionmesh.tomcat.internal.value;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InvalidClassException;
-import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
 import java.io.OptionalDataException;
 import java.io.StreamCorruptedException;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -151,6 +151,11 @@ public final class AttributeCodec {
     return value instanceof Enum || IMMUTABLE_TYPES.contains(value.getClass());
   }
 
+  /** Whether each value of a field of this type is {@link #isImmutable immutable}. */
+  public static boolean isImmutableType(Class<?> type) {
+    return type.isEnum() || IMMUTABLE_TYPES.contains(type);
+  }
+
   /** Whether the value's own class is allowed. Nested classes are checked during serialization. */
   public boolean allows(Object value) {
     return trustsSigned || allowList.allows(value.getClass(), loader);
@@ -226,7 +231,7 @@ public final class AttributeCodec {
    * @throws SizeLimit.ExceededException if the value is too large
    */
   public byte[] snapshot(Object value, Digest before, boolean isShared) throws IOException {
-    return snapshot(null, value, before, 0, isShared, null);
+    return snapshot(null, value, before, 0, isShared, null, (stream, isChanged) -> {});
   }
 
   /**
@@ -236,6 +241,8 @@ public final class AttributeCodec {
    *     no warnings
    * @param storedLength the size of the attribute in the mesh, below which no value is stopped
    * @param guard returns the object to write in place of each object; may be null
+   * @param onWritten gets the stream of the result, and whether its bytes differ from {@code
+   *     before}
    */
   public byte[] snapshot(
       String name,
@@ -243,7 +250,8 @@ public final class AttributeCodec {
       Digest before,
       int storedLength,
       boolean isShared,
-      UnaryOperator<Object> guard)
+      UnaryOperator<Object> guard,
+      BiConsumer<RecallingOutput, Boolean> onWritten)
       throws IOException {
     Exception cause = null;
     byte[] previous = null;
@@ -252,10 +260,12 @@ public final class AttributeCodec {
         AllowedOutput written =
             write(value, guard == null ? UnaryOperator.identity() : guard, storedLength);
         byte[] bytes = written.bytes.toByteArray();
-        if (isSame(before, bytes)) return bytes;
-        boolean isStable = !isShared || Arrays.equals(bytes, previous);
+        boolean isChanged = !isSame(before, bytes);
+        boolean isStable = !isChanged || !isShared || Arrays.equals(bytes, previous);
         previous = bytes;
         if (!isStable) continue;
+        onWritten.accept(written, isChanged);
+        if (!isChanged) return bytes;
         warnOfLostFields(name, written);
         boolean hasUploadOnDisk = written.hasUpload && Uploads.refersToExistingFile(bytes);
         return hasUploadOnDisk ? bytes : readBack(name, bytes, before);
@@ -389,8 +399,11 @@ public final class AttributeCodec {
     SizeLimit.Buffer bytes = new SizeLimit.Buffer(sizeLimit.bytesMax(bytesMin));
     bytes.write('j');
     ClassLoader previousLoader = ContextClassLoaders.swap(loader);
-    try (AllowedOutput out = new AllowedOutput(bytes, guard)) {
+    try {
+      // It stays open, because closing would make it forget its objects.
+      AllowedOutput out = new AllowedOutput(bytes, guard);
       out.writeObject(value);
+      out.flush();
       return out;
     } catch (StackOverflowError error) {
       throw new StreamLimits.ExceededException(StreamLimits.STACK_OVERFLOW_REASON);
@@ -446,7 +459,7 @@ public final class AttributeCodec {
   /**
    * An object stream that rejects classes that are not allowed, because no server would read them.
    */
-  private final class AllowedOutput extends ObjectOutputStream {
+  private final class AllowedOutput extends RecallingOutput {
     /**
      * Whether a class was rejected. The stream then serializes the exception itself, whose class
      * must not be rejected too, or the error would name the wrong class.
@@ -471,10 +484,9 @@ public final class AttributeCodec {
     }
 
     @Override
-    protected Object replaceObject(Object value) {
-      // A writeReplace may have returned null. Past the size limit, null skips the object's
-      // content.
-      if (value == null || bytes.isExceeded()) return null;
+    protected Object replacementOf(Object value) {
+      // Past the size limit, null skips the object's content.
+      if (bytes.isExceeded()) return null;
       if (!LostFields.of(value.getClass()).isEmpty()) classesWithLostFields.add(value.getClass());
       return guard.apply(value);
     }

@@ -14,6 +14,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.Principal;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -247,6 +250,28 @@ class KeepTest {
         .findings
         .keySet()
         .forEach(each -> assertEquals(Entity.class.getName() + ".id", each.get(4)));
+  }
+
+  private record Product(String name, ZoneId zone) implements Serializable {}
+
+  @Test
+  void surveyNamesAValueThatAnotherAttributeHolds() {
+    List<Object> user = new ArrayList<>();
+    add("user", user).setAttribute("cart", new Object[] {user});
+    List<Object> names = Collections.synchronizedList(new ArrayList<>());
+    add("names", names).setAttribute("form", new Object[] {names});
+    add("equal", new ArrayList<>()).setAttribute("other", new Object[] {new ArrayList<>()});
+    assertEquals("{names=1 SHARED form, user=1 SHARED cart}", findings());
+  }
+
+  @Test
+  void surveyNamesNoConstantThatAnotherAttributeHolds() {
+    List<Object> catalogue = new ArrayList<>();
+    add("catalogue", catalogue);
+    Product product = new Product("tea", ZoneOffset.UTC);
+    for (Object each : List.of(catalogue, product, List.of(product), Collections.emptyList(), "a"))
+      add("constant", each).setAttribute("cart", new Object[] {each});
+    assertEquals("{}", findings());
   }
 
   @Test
