@@ -85,6 +85,48 @@ test("the id from before a login is replaced, despite its link and a late logout
   expect(both.fates).toMatchObject([{ reason: "live", application: "/" }, fate]);
 });
 
+test("a write without a request changes neither the last use nor the end", async () => {
+  const { cluster, a, b, newId } = await twoSidecars();
+  const id = newId();
+  const key = `tomcat:/shop:${id}`;
+  const save = (ttlMs: number, ...words: string[]) =>
+    a.redis.call("MESH.SAVE", key, `${ttlMs}`, "update", "SET", "1", "u", newId(), ...words);
+  const times = async () => {
+    const [{ usedMs = [], endMs = 0 } = {}] = (await answerFor(b.mesh, id)).fates;
+    return { fromMs: usedMs[0], endMs };
+  };
+  await a.create(key);
+  const before = await times();
+  for (const laterMs of [10_000, 20 * MINUTE]) {
+    await cluster.clock.advance(laterMs);
+    await save(30 * MINUTE, "NOTOUCH", "RENEW", "0");
+    expect(await times()).toEqual(before);
+  }
+
+  await save(60 * MINUTE, "RENEW", "0");
+  expect((await times()).endMs - before.endMs - 30 * MINUTE).toBeLessThan(2 * MINUTE);
+  await save(60 * MINUTE, "NOTOUCH");
+  expect(await times()).toEqual({ fromMs: a.mesh.nowMs(), endMs: a.mesh.nowMs() + 61 * MINUTE });
+});
+
+test("a write without a request does not bring an expired session back", async () => {
+  const { cluster, a, newId } = await twoSidecars();
+  const key = `tomcat:/shop:${newId()}`;
+  await a.create(key);
+  await cluster.clock.advance(31 * MINUTE + 100);
+  await a.redis.call("MESH.SAVE", key, "1", "update", "NOTOUCH", "RENEW", "0", "SET", "1", "u", "");
+  expect(String(await a.redis.call("MESH.LOAD", key))).toMatch(/^expired/);
+});
+
+test("the mark of a session's end is no session", async () => {
+  const { a, b, newId } = await twoSidecars();
+  const id = newId();
+  await a.report("/shop");
+  await a.redis.call("MESH.DESTROY", `tomcat:/shop:${id}`);
+  await a.redis.call("SET", `ended-tomcat:/shop:${id}`, "heard", "PX", "600000");
+  expect((await answerFor(b.mesh, id)).fates).toMatchObject([{ reason: "logged-out" }]);
+});
+
 test("a session has expired as soon as Tomcat is told so, even if a node of 0.20 calls it live", async () => {
   const { cluster, a, b, newId } = await twoSidecars();
   const id = newId();

@@ -82,6 +82,8 @@ export interface Save {
   readonly ttlMs: Millis;
   /** The caller has not changed the idle time, so another request's change of it stays (M10). */
   readonly keepsTtl?: boolean;
+  /** No request makes this write, so the idle time still counts from the last use. */
+  readonly isNoUse?: boolean;
   /**
    * `create`: the id is new. `update`: changes an existing session. `restore`: writes all of a
    * session that the mesh has lost. `adopt`: the id came from a user and is unknown, and the
@@ -249,7 +251,8 @@ export class ManagerSessions {
     const changesTtl = key.copy !== undefined && ttlOf(key.copy) !== ttlMs;
     const mark = save.fields.get(GROUP_MARK);
     const hasNewMark = mark !== undefined && !isSameBytes(key.field(GROUP_MARK), mark);
-    const isWrite = key.change(save.fields, expiryOf(key, ttlMs), hasNewMark) || isNew;
+    const expiry = save.isNoUse ? expiryWithoutUse(key, ttlMs) : expiryOf(key, ttlMs);
+    const isWrite = key.change(save.fields, expiry, hasNewMark) || isNew;
     this.logins.saved(key, save.fields);
     const version = hadLatestVersion ? namedVersionOf(key) : NO_VERSION;
     const { acks, degraded } =
@@ -377,6 +380,12 @@ function ttlOf({ exactEndMs, idleMs }: Copy): Millis {
 
 function expiryOf({ nowMs }: { readonly nowMs: Millis }, ttlMs: Millis): Expiry {
   return ttlMs === 0 ? "never" : { atMs: nowMs + ttlMs, ttlMs, isRelative: true, isAtLeast: true };
+}
+
+function expiryWithoutUse({ copy, nowMs }: MeshKey, ttlMs: Millis): Expiry {
+  if (copy?.exactEndMs === undefined) return expiryOf({ nowMs }, ttlMs);
+  if (copy.idleMs === ttlMs) return "keep";
+  return expiryOf({ nowMs: Math.min(nowMs, copy.exactEndMs - copy.idleMs) }, ttlMs);
 }
 
 /** Callers recognize their session in MESH.CHANGES by the part before the colon. */

@@ -4,6 +4,7 @@
  *   PREFIX:APPLICATION:ID[.ROUTE]           a session
  *   PREFIX-sso:HOST:ID                      a single sign-on
  *   renamed-PREFIX:APPLICATION:ID[.ROUTE]   the link from an old id to the new one
+ *   ended-PREFIX:APPLICATION:ID[.ROUTE]     the mark that some Tomcat's listeners have heard the end
  */
 import type { Origin } from "session-mesh/internal";
 
@@ -23,9 +24,11 @@ export function prefixOf(application: { name: string; keyPrefix?: string }): str
   return application.keyPrefix ?? `${DEFAULT_PREFIX}${application.name}:`;
 }
 
-/** Undefined for a link, which is no session. The application is named as `--app` takes it. */
+/** Undefined for a link or a mark, which is no session. The application is named as `--app` takes it. */
 export function originOfPrefix(prefix: string, isOfJar: boolean): Origin | undefined {
   const isDefault = prefix.startsWith(DEFAULT_PREFIX);
+  // The jar writes a mark with SET, so it looks like another client's key.
+  if (prefix.startsWith("ended-")) return undefined;
   if (!isOfJar && !isDefault) return { keeper: "key" };
   if (prefix.startsWith("renamed-")) return undefined;
   if (/^[^:]*-sso:/.test(prefix)) return { keeper: "sign-on" };

@@ -13,14 +13,22 @@ export function isLiveAt(copy: SessionState, nowMs: Millis): boolean {
 
 /** The earliest and the latest time at which the last use can have been. */
 export function lastUseOf(copy: SessionState, nowMs: Millis): [Millis, Millis] {
-  const writtenMs = hlcToMillis(copy.clock);
-  const [fromMs, toMs] = copy.fields.has(KEY_NAME) ? useOfKey(copy, writtenMs) : copy.lastUseMs;
-  const earliestMs = Math.min(nowMs, Math.max(writtenMs, fromMs));
+  const [fromMs, toMs] = copy.fields.has(KEY_NAME) ? useOfKey(copy) : useOfSession(copy);
+  const earliestMs = Math.min(nowMs, fromMs);
   return [Math.floor(earliestMs), Math.ceil(Math.min(nowMs, Math.max(earliestMs, toMs)))];
 }
 
-/** A key's renewal is a write, which is left out while the stored end is late enough. */
-function useOfKey(copy: SessionState, writtenMs: Millis): [Millis, Millis] {
+function useOfSession({ clock, lastUseMs: [fromMs, toMs] }: SessionState): [Millis, Millis] {
+  return [Math.max(hlcToMillis(clock), fromMs), toMs];
+}
+
+/**
+ * A key's renewal is a write, which is left out while the stored end is late enough. Any write of a
+ * Redis client is a use. Tomcat also writes without a request, and then keeps the end.
+ */
+function useOfKey(copy: SessionState): [Millis, Millis] {
   const { exactEndMs = Infinity, absoluteExpiresAtMs, idleMs } = copy;
-  return [writtenMs, exactEndMs < absoluteExpiresAtMs ? exactEndMs - idleMs : Infinity];
+  const toMs = exactEndMs < absoluteExpiresAtMs ? exactEndMs - idleMs : Infinity;
+  if (copy.hasGenerations) return [hlcToMillis(copy.clock), toMs];
+  return [Math.max(copy.createdAtMs, Math.min(hlcToMillis(copy.endClock), toMs)), toMs];
 }

@@ -4,7 +4,7 @@
  *   MESH.LOAD key [NOTOUCH] [ID id] [VERSION v] [TOKENS n name=value ...] [PEERS 0]
  *     → [status, ttlMs, [field, value, ...], stale, unshared, version, leftMs]
  *   MESH.SAVE key ttlMs create|update|restore|adopt [NOTOKEN] [VERSION v] [TOKENS n name=value ...]
- *             [SET n field value ...] [DEL n field ...] [BEFORE unixMs] [NOTOUCH]
+ *             [SET n field value ...] [DEL n field ...] [BEFORE unixMs] [NOTOUCH] [RENEW 0]
  *     → [status, tokenName, tokenValue, acks, degraded, [further names and values], version]
  *   MESH.DESTROY key [REGENERATED]
  *     → [acks, degraded]
@@ -97,7 +97,7 @@ function readSections(args: readonly Buffer[], from: number): Sections | undefin
       at += 2;
       continue;
     }
-    if (word === "PEERS" && count === 0n) {
+    if ((word === "PEERS" || word === "RENEW") && count === 0n) {
       flags.add(word);
       at += 2;
       continue;
@@ -173,6 +173,7 @@ function save(args: readonly Buffer[], { db, keyspace }: CommandContext): Reply 
   const saving = keyspace.sessions.save(keyIdOf(db, args[1] as Buffer), {
     ttlMs: Number(ttlMs),
     keepsTtl: sections.flags.has("NOTOUCH"),
+    isNoUse: sections.flags.has("RENEW"),
     mode,
     lease: sections.lease,
     versionCookies: sections.versionCookies,

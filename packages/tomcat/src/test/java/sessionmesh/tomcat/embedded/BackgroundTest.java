@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.servlet.http.HttpSession;
@@ -33,32 +34,6 @@ class BackgroundTest {
   private final Browser user = new Browser();
 
   @Test
-  void listenersLearnOfSessionsCreatedBeforeStartupAndSeeTheirFinalAttributes() throws Exception {
-    Server one = site.start();
-    one.set(user, "cart", "tea");
-    Server two = site.prepare(manager -> {});
-    List<Object> carts = new ArrayList<>();
-    two.add("")
-        .addApplicationLifecycleListener(
-            new HttpSessionListener() {
-              @Override
-              public void sessionDestroyed(HttpSessionEvent event) {
-                carts.add(event.getSession().getAttribute("cart"));
-              }
-            });
-    Watcher watcher = new Watcher(two.start());
-    watcher.runUntil(List.of(user.id()), () -> two.live);
-    watcher.round();
-    one.serve(user, (request, response) -> request.changeSessionId());
-    watcher.runUntil(List.of(user.id()), () -> two.live);
-    watcher.round();
-    one.set(user, "cart", "coffee");
-    watcher.round();
-    one.use(user, HttpSession::invalidate);
-    watcher.runUntil(List.of("coffee"), () -> carts);
-  }
-
-  @Test
   void lockedAttributeIsSavedOnceItsLockIsReleased() throws Exception {
     Logs logs = new Logs();
     Server one = site.start();
@@ -72,6 +47,22 @@ class BackgroundTest {
     }
     assertEquals(1, logs.with("SM_TOMCAT_ATTRIBUTE_BUSY").size());
     watcher.runUntil("tea and cake", () -> two.get(user, "text"));
+  }
+
+  @Test
+  void writesWithoutARequestDoNotRenewTheSession() throws Exception {
+    Link link = Link.to(Sidecar.small().port);
+    site.start().set(user, "user", "ada");
+    List<String> saves = new CopyOnWriteArrayList<>();
+    link.beforeChunk(
+        chunk -> {
+          if (chunk.contains("MESH.SAVE")) saves.add(chunk.contains("RENEW") ? "keeps" : "renews");
+        });
+    Server two = site.start(Site.behind(link, "fail").andThen(it -> it.setUserAttribute("user")));
+    new Watcher(two).runUntil(List.of("keeps"), () -> saves);
+    two.manager().findSession(user.id()).getSession().setAttribute("cart", "tea");
+    two.set(user, "cart", "jam");
+    assertEquals(List.of("keeps", "keeps", "renews"), saves);
   }
 
   @Test

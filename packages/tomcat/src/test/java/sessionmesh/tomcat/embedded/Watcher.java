@@ -4,6 +4,8 @@ import static sessionmesh.kit.Patience.untilEquals;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 
 /** Runs the rounds of a Manager's watcher, so that a test need not wait a second for each. */
@@ -16,6 +18,15 @@ final class Watcher {
     Thread thread = (Thread) fieldOf(watcher, "thread");
     thread.interrupt();
     thread.join();
+  }
+
+  /** Whether the Tomcat has a copy of this session. Unlike a lookup, this loads nothing. */
+  static boolean hasCopy(Server server, String id) throws ReflectiveOperationException {
+    Object cache = fieldOf(server.manager(), "cache");
+    for (String each : List.of("live", "unresolved")) {
+      if (((Map<?, ?>) fieldOf(cache, each)).containsKey(id)) return true;
+    }
+    return false;
   }
 
   void round() throws ReflectiveOperationException {

@@ -18,6 +18,8 @@ public final class Activation {
   private static final Method GET_SESSION;
   private static final Class<?> ACTIVATION_LISTENER;
   private static final Class<?> BINDING_LISTENER;
+  private static final Class<?> SESSION_LISTENER;
+  private static final Class<?> ATTRIBUTE_LISTENER;
   private static final Constructor<?> EVENT_CONSTRUCTOR;
   private static final Method WILL_PASSIVATE;
   private static final Method DID_ACTIVATE;
@@ -29,6 +31,8 @@ public final class Activation {
       Class<?> event = Class.forName(session.getName() + "Event");
       ACTIVATION_LISTENER = Class.forName(session.getName() + "ActivationListener");
       BINDING_LISTENER = Class.forName(session.getName() + "BindingListener");
+      SESSION_LISTENER = Class.forName(session.getName() + "Listener");
+      ATTRIBUTE_LISTENER = Class.forName(session.getName() + "AttributeListener");
       EVENT_CONSTRUCTOR = event.getConstructor(session);
       WILL_PASSIVATE = ACTIVATION_LISTENER.getMethod("sessionWillPassivate", event);
       DID_ACTIVATE = ACTIVATION_LISTENER.getMethod("sessionDidActivate", event);
@@ -61,6 +65,11 @@ public final class Activation {
   /** Whether the value is an HttpSessionBindingListener. */
   public static boolean isBindingListener(Object value) {
     return BINDING_LISTENER.isInstance(value);
+  }
+
+  /** Whether the object is an HttpSessionListener or an HttpSessionAttributeListener. */
+  static boolean isSessionListener(Object listener) {
+    return SESSION_LISTENER.isInstance(listener) || ATTRIBUTE_LISTENER.isInstance(listener);
   }
 
   public void willPassivate(Object value) {

@@ -133,6 +133,7 @@ final class SessionSaver {
           MeshClient.SaveOptions options = new MeshClient.SaveOptions();
           options.idleMs = sync.savedIdleMs();
           options.keepsIdleTime = true;
+          options.renews = false;
           options.change = change;
           loader.dropLease();
           meshClient.save(sync.id(), MeshClient.Mode.UPDATE, options);
@@ -171,6 +172,7 @@ final class SessionSaver {
     MeshClient.SaveOptions options = new MeshClient.SaveOptions();
     options.idleMs = session.idleMs();
     options.keepsIdleTime = options.idleMs == sync.savedIdleMs();
+    options.renews = !save.access.isOutsideRequest();
     options.version = sync.version();
     options.change = change;
     options.versionCookies = save.canSetCookies() ? save.versionCookies() : null;
