@@ -28,7 +28,12 @@ export {
 export { confirmOrigin, originOf } from "./daemon/origin.js";
 
 // What Tomcats tell it, and store in it.
-export { BALANCER_VERDICTS, type TomcatFacts, tomcatFactsOf } from "./tomcat/tomcat-facts.js";
+export {
+  BALANCER_VERDICTS,
+  readTraffic,
+  type TomcatFacts,
+  tomcatFactsOf,
+} from "./tomcat/tomcat-facts.js";
 export { userInSealed } from "./tomcat/user-names.js";
 
 // Its machine.

@@ -490,3 +490,21 @@ test.each([
     applications.hearFacts("one", facts as TomcatFacts);
   expect(applications.list().map((each) => each.uncheckedMs)).toEqual([ms]);
 });
+
+test("the cluster knows a Tomcat's users, and remembers the last one after a restart", async () => {
+  const [a, b] = await twoMachines();
+  await a.report("/shop", "serving");
+  const after = async (facts: string) => {
+    await a.redis.call("MESH.FACTS", "/shop", "catalinaBase", "/one", ...facts.split(" "));
+    const { idleMs, usersFrom, hasManyUsers, isNoticeShort } = applicationRows(
+      await b.inspector.cluster(),
+    )[0]!;
+    return [idleMs, usersFrom, hasManyUsers, isNoticeShort].join();
+  };
+  expect(await after("noticeMs 7000")).toBe(",,,");
+  expect(await after("idleMs 900 users many usersFrom local notice short")).toBe(
+    "900,local,true,true",
+  );
+  expect(await after("idleMs 5 users none")).toBe("900,local,,");
+  expect(await after("idleMs 5 usersFrom remote")).toBe("5,remote,,");
+});

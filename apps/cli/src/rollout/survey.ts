@@ -1,5 +1,6 @@
 /** Asks a host over HTTP whether it serves. curl knows the system's certificate authorities. */
 import type { Server, Situation } from "../tomcat/clearance/clearance.js";
+import { trafficOf } from "../tomcat/clearance/traffic.js";
 import { readRollFacts, ROLL_HEADER, type RollFacts } from "../tomcat/release/roll-facts.js";
 import { addressOf, bracketed, NOT_FOUND, run } from "./ssh.js";
 import { Stop } from "./progress.js";
@@ -179,6 +180,7 @@ export function situationAt(
   const serverOf = ({ host: name, verdict, main }: HostState): Server =>
     verdict === "serves"
       ? {
+          ...trafficOf(main),
           name,
           state: "serving",
           checks: main.checks,

@@ -41,6 +41,9 @@ interface ApplicationEntry {
   readonly firstHeardAtMs: Millis;
   deployedAtMs?: Millis;
   checksStoppedAtMs?: Millis | undefined;
+  /** These two outlast a restart of Tomcat, after which sticky users stay away for a while. */
+  usedAtMs?: Millis;
+  usersFrom?: Application["usersFrom"];
 }
 
 /** The latest report of each application. */
@@ -105,6 +108,9 @@ export class Applications implements LocalApplications {
     // A Tomcat that restarts during its maintenance knows of no checks, and is still without them.
     if (facts.uncheckedMs) entry.checksStoppedAtMs = entry.heardAtMs - facts.uncheckedMs;
     else if (facts.uncheckedMs === 0 || facts.checkIntervalMs) entry.checksStoppedAtMs = undefined;
+    if (facts.idleMs !== undefined && !(facts.isUnvisited && entry.usedAtMs !== undefined))
+      entry.usedAtMs = entry.heardAtMs - facts.idleMs;
+    entry.usersFrom = facts.usersFrom ?? entry.usersFrom;
     return true;
   }
 
@@ -126,7 +132,7 @@ export class Applications implements LocalApplications {
 
   list(): Application[] {
     return this.#remembered().map((entry) => {
-      const { isDeploying, checksStoppedAtMs, heardAtMs, facts } = entry;
+      const { isDeploying, checksStoppedAtMs, heardAtMs, usedAtMs, usersFrom, facts } = entry;
       const overlapped = entry.overlapped.list();
       const failedServlets = facts?.failedServlets?.slice(0, SERVLETS_MAX).map(bounded) ?? [];
       const sharedObjects = (facts?.sharedObjects ?? [])
@@ -146,6 +152,10 @@ export class Applications implements LocalApplications {
         ...(failedServlets.length > 0 && { failedServlets }),
         ...(facts?.uncheckedMs === 0 &&
           facts.checkIntervalMs !== undefined && { checkIntervalMs: facts.checkIntervalMs }),
+        ...(facts?.isNoticeShort && { isNoticeShort: true }),
+        ...(facts?.hasManyUsers && { hasManyUsers: true }),
+        ...(usersFrom && { usersFrom }),
+        ...(facts?.idleMs !== undefined && { idleMs: Math.round(heardAtMs - usedAtMs!) }),
         ...(facts?.balancer && { balancer: facts.balancer }),
         ...(facts?.checker && { checker: facts.checker }),
         ...(facts?.checksum && { checksum: facts.checksum }),
@@ -215,7 +225,14 @@ function fitted(applications: readonly Application[], lengthMax: number): Applic
 }
 
 function withoutDeployFacts(application: Application): Application {
-  return { ...application, answers: undefined, checksum: undefined, checker: undefined };
+  const traffic = { idleMs: undefined, usersFrom: undefined, hasManyUsers: undefined };
+  return {
+    ...application,
+    ...traffic,
+    answers: undefined,
+    checksum: undefined,
+    checker: undefined,
+  };
 }
 
 function silenceOf({ heardAtMs }: ApplicationEntry): Millis {

@@ -1,12 +1,12 @@
 /** What only a running Tomcat knows of an application. Its paths stay on that machine. */
 import type { Millis } from "session-mesh";
-import type { Answers, Application, Overlap, TomcatKeys } from "session-mesh/internal";
+import type { Answers, Application, Overlap, TomcatKeys, Traffic } from "session-mesh/internal";
 
 /** What a Tomcat can conclude from HAProxy's health checks. */
 export const BALANCER_VERDICTS = ["alone", "backed", "unused"] as const;
 
 /** Tomcat's user can report anything, so no path in it is trusted. */
-export interface TomcatFacts {
+export interface TomcatFacts extends Traffic {
   readonly catalinaBase: string;
   readonly host: string;
   /** What stands before the path in the names of that Host's applications. */
@@ -37,9 +37,9 @@ export interface TomcatFacts {
   readonly holdMs?: Millis | undefined;
   /** Absent if no health check has arrived since Tomcat started. */
   readonly checkedAgoMs?: Millis | undefined;
-  /** Absent unless one address has sent three health checks, and still sends them. */
-  readonly checkIntervalMs?: Millis | undefined;
-  /** The interval of another address that asks over twice as often. Either may be a monitor. */
+  /** It has had no user since its start. */
+  readonly isUnvisited?: boolean | undefined;
+  /** The interval of another client that asks over twice as often. Either may be a monitor. */
   readonly fastestCheckMs?: Millis | undefined;
   /** Since the last regular check, or 0 while they go on. Absent if there were none. */
   readonly uncheckedMs?: Millis | undefined;
@@ -80,6 +80,19 @@ export function tomcatFactsOf(
   report: { readonly node: string; readonly tomcatFacts?: readonly NamedFacts[] } | undefined,
 ): readonly NamedFacts[] {
   return report?.tomcatFacts ?? [];
+}
+
+/** Reads the facts that the jar gives both to its sidecar and to a roll. */
+export function readTraffic(factOf: (name: string) => string | undefined): Traffic {
+  const number = (name: string): number | undefined =>
+    /^\d{1,15}$/.test(factOf(name) ?? "") ? Number(factOf(name)) : undefined;
+  return {
+    checkIntervalMs: number("checkIntervalMs"),
+    isNoticeShort: factOf("notice") === "short" || undefined,
+    usersFrom: (["local", "remote"] as const).find((each) => each === factOf("usersFrom")),
+    idleMs: number("idleMs"),
+    hasManyUsers: factOf("users") === "many" || undefined,
+  };
 }
 
 /** Reads the jar's fact, such as `5000 12 1000 4 77:350 2041:20`. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { clearanceOf, type Server, type Situation } from "./clearance.js";
+import { clearanceOf, keepsUsers, type Server, type Situation } from "./clearance.js";
 
 const KINDS: Record<string, Omit<Server, "name">> = {
   well: { state: "serving", checks: "regular" },
@@ -21,6 +21,13 @@ const CHECKED: typeof KINDS = {
   told: { state: "serving", checks: "regular", checker: "haproxy" },
   nameless: { state: "serving", checks: "regular", checker: "nameless" },
   monitored: { state: "serving", checks: "regular", checker: "other" },
+  busy: { state: "serving", hasManyUsers: true, idleMs: 0 },
+  "busy-told": { state: "serving", hasManyUsers: true, idleMs: 0, checker: "haproxy" },
+  quiet: { state: "serving", idleMs: 299_000 },
+  idle: { state: "serving", idleMs: 300_000 },
+  local: { state: "serving", usersFrom: "local" },
+  remote: { state: "serving", usersFrom: "remote" },
+  slow: { state: "serving", checks: "regular", isNoticeShort: true },
 };
 
 /** The servers are a, b and c, and the command will take all of them out in that order. */
@@ -65,12 +72,42 @@ test.each([
   ["well well isolated", "wait stop warn", "partition a"],
   ["well lacking", "stop stop warn", "servlet a"],
   ["well lacking unchecked", "stop stop warn", "servlet a"],
+  ["busy idle", "stop stop warn", "idle a"],
+  ["idle busy", "stop stop warn", "idle b"],
+  ["busy idle down", "stop stop warn", "idle a"],
+  ["busy idle quiet", "go go go", ""],
+  ["busy quiet", "go go go", ""],
+  ["busy plain", "go go go", ""],
+  ["quiet idle", "go go go", ""],
+  ["busy-told idle", "go go go", ""],
+  ["well slow", "stop stop warn", "slow b"],
 ])("with %s, at first, after the wait, and if forced: %s", (site, actions, obstacles) => {
   const situation = situationOf(site);
   const seen = [actionOf(situation, 0), actionOf(situation, 1e6), actionOf(situation, 1e6, true)];
   const found = clearanceOf(situation, { waitedMs: 0 }).obstacles;
   expect(seen.join(" ")).toBe(actions);
   expect(found.map(({ kind, server }) => `${kind} ${server}`).join()).toBe(obstacles);
+});
+
+test.each([
+  ["busy idle", true],
+  ["slow well", true],
+  ["idle busy", false],
+  ["busy quiet", false],
+])("with %s, a deploy goes on, and keeps the users: %s", (site, keeps) => {
+  const situation = { ...situationOf(site), canWorkInPlace: true };
+  expect([actionOf(situation, 0), keepsUsers(situation)]).toEqual(["go", keeps]);
+});
+
+test.each([
+  ["local plain", "stop"],
+  ["local local", "stop"],
+  ["local remote", "go"],
+  ["local well", "go"],
+  ["remote local", "go"],
+])("with %s, a restart that leaves the proxy running must %s", (site, action) => {
+  expect(actionOf({ ...situationOf(site), leavesProxy: true }, 1e6)).toBe(action);
+  expect(actionOf(situationOf(site), 0)).toBe("go");
 });
 
 test("a machine outside the list excuses stopped checks, but not the balancer's own word", () => {

@@ -1,9 +1,10 @@
 /** Decides whether a server may be taken out. Every command that takes one out asks this. */
 import type { Millis } from "session-mesh";
-import { type Application, isOnlyMonitored } from "session-mesh/internal";
+import { type Application, isOnlyMonitored, type Traffic } from "session-mesh/internal";
+import { isBehindOwnProxy } from "./traffic.js";
 
 /** One Tomcat, or one host of a roll. An absent field means that nothing is known. */
-export interface Server extends Pick<Application, "checker" | "balancer"> {
+export interface Server extends Traffic, Pick<Application, "checker" | "balancer"> {
   readonly name: string;
   /**
    * - `serving`: it passes health checks.
@@ -31,11 +32,24 @@ export interface Situation {
   readonly hasUnlisted?: boolean;
   /** Users stay and wait in this Tomcat, so only a release that fails would harm them. */
   readonly holdsRequests?: boolean;
+  /** The command can do that too, if it is in doubt whether the users would move. */
+  readonly canWorkInPlace?: boolean;
+  /** The command stops Tomcat, and cannot stop a proxy on its machine. */
+  readonly leavesProxy?: boolean;
 }
 
 /** Why `server` cannot be taken out. `causes` names the servers that are to blame. */
 export interface Obstacle {
-  readonly kind: "deploying" | "last" | "servlet" | "partition" | "maintenance" | "drained";
+  readonly kind:
+    | "deploying"
+    | "last"
+    | "servlet"
+    | "partition"
+    | "maintenance"
+    | "drained"
+    | "idle"
+    | "slow"
+    | "proxy";
   readonly server: string;
   readonly causes: readonly string[];
 }
@@ -61,6 +75,9 @@ const RETURN_MS: Millis = 10_000;
 /** A balancer takes a server back after several checks, and tells the others at their next one. */
 const RISE_MS: Millis = 30_000;
 
+/** A server that has had no user for so long, while another had many, may be drained. */
+const IDLE_MS: Millis = 300_000;
+
 /** A pure function. After `wait`, ask again with the servers' new states. */
 export function clearanceOf(situation: Situation, patience: Patience): Clearance {
   const { waitedMs, deployMs = 0, isForced = false } = patience;
@@ -73,6 +90,9 @@ export function clearanceOf(situation: Situation, patience: Patience): Clearance
     partition: RETURN_MS,
     maintenance: RETURN_MS,
     drained: RISE_MS,
+    idle: 0,
+    slow: 0,
+    proxy: RETURN_MS,
   };
   if (obstacles.some(({ kind }) => waitedMs < waitsMs[kind])) return { action: "wait", obstacles };
   const isFinal = obstacles.some(({ kind }) => kind === "last" || kind === "deploying");
@@ -84,8 +104,15 @@ export function isLastServer({ here, others }: Situation): boolean {
   return whyNoSubstitute(here, others, { here, others }) !== undefined;
 }
 
+/** Whether a deploy must keep the users here, because they cannot move, or may not. */
+export function keepsUsers(situation: Situation): boolean {
+  return (
+    isLastServer(situation) || doubtOf(situation.here, situation.others, situation) !== undefined
+  );
+}
+
 function obstaclesIn(situation: Situation): Obstacle[] {
-  const { here, others, later = [], holdsRequests } = situation;
+  const { here, others, later = [], holdsRequests, canWorkInPlace } = situation;
   if (others.length === 0) return [];
   const all = [here, ...others];
   const obstacles: Obstacle[] = [];
@@ -100,8 +127,14 @@ function obstaclesIn(situation: Situation): Obstacle[] {
     // The command may repair a server before a later one's turn, but it does not steer the balancer.
     const isBalancers = obstacle?.kind === "maintenance" || obstacle?.kind === "drained";
     if (obstacle && (server === here || isBalancers)) obstacles.push(obstacle);
+    const doubt =
+      !obstacle && !holdsRequests && !canWorkInPlace && doubtOf(server, rest, situation);
+    if (doubt) obstacles.push(doubt);
   }
   if (holdsRequests) return obstacles;
+  // A proxy that knows all Tomcats reaches the others from outside.
+  const mayKnowAll = others.some(({ usersFrom }) => usersFrom === "remote");
+  if (situation.leavesProxy && isBehindOwnProxy(here, others) && !mayKnowAll) add("proxy", [here]);
   const substitutes = others.filter((each) => canServe(each) && !isLeftOut(each, here));
   if (substitutes.length > 0 && substitutes.every((each) => each.lacksServlet))
     add("servlet", substitutes);
@@ -135,6 +168,20 @@ function whyNoSubstitute(
       : "drained",
     able,
   );
+}
+
+/** Why the balancer may not move the users, although another server is ready for them. */
+function doubtOf(
+  server: Server,
+  rest: readonly Server[],
+  { hasUnlisted }: Situation,
+): Obstacle | undefined {
+  if (server.isNoticeShort) return { kind: "slow", server: server.name, causes: [server.name] };
+  // HAProxy's state shows a drain, and also that an idle server is in use, or is a backup.
+  if (!server.hasManyUsers || server.checker === "haproxy" || hasUnlisted) return undefined;
+  const used = rest.filter((each) => canServe(each) && !isLeftOut(each, server));
+  if (used.length === 0 || used.some(({ idleMs = 0 }) => idleMs < IDLE_MS)) return undefined;
+  return { kind: "idle", server: server.name, causes: namesOf(used) };
 }
 
 /** One Tomcat can mistake a lost health check for a reload of HAProxy, but all see a real one. */

@@ -7,10 +7,8 @@ import {
   placeOf,
   UNCHECKED_MS_MIN,
 } from "session-mesh/internal";
-import { isLastServer, type Server, type Situation } from "./clearance.js";
-
-/** How many failed health checks make most load balancers take a server out. */
-const FAILURES = 3;
+import { isLastServer, keepsUsers, type Server, type Situation } from "./clearance.js";
+import { FAILURES, trafficOf } from "./traffic.js";
 
 /** The cluster, as one sidecar sees it. */
 export interface ClusterState {
@@ -43,6 +41,7 @@ export function situationOf({ rows, answering, unready }: ClusterState, place: P
   const intervalsMs = named.flatMap(({ checkIntervalMs }) => checkIntervalMs ?? []);
   const missedMs = Math.max(FAILURES * Math.max(0, ...intervalsMs), UNCHECKED_MS_MIN);
   const serverOf = (row: ApplicationRow): Server => ({
+    ...trafficOf(row),
     name: placeOf(row),
     state:
       row !== own && row.state === "serving" && unready.includes(row.node)
@@ -80,10 +79,20 @@ function checksOf(row: ApplicationRow, missedMs: Millis): Server["checks"] {
   return (row.uncheckedMs ?? 0) > missedMs ? "stopped" : undefined;
 }
 
-/** Whether no other Tomcat passes its health checks now. One whose deploy has just ended does. */
-export function isLastTomcat(state: ClusterState, place: Place): boolean {
+/** A Tomcat whose deploy has just ended passes its health checks again. */
+function situationNow(state: ClusterState, place: Place): Situation {
   const rows = state.rows.map((row) => (row.hasDeployed ? { ...row, isDeploying: false } : row));
-  return isLastServer(situationOf({ ...state, rows }, place));
+  return situationOf({ ...state, rows }, place);
+}
+
+/** Whether no other Tomcat passes its health checks now. */
+export function isLastTomcat(state: ClusterState, place: Place): boolean {
+  return isLastServer(situationNow(state, place));
+}
+
+/** Whether a deploy must let this Tomcat's health checks pass, and make its users wait. */
+export function deploysInPlace(state: ClusterState, place: Place): boolean {
+  return keepsUsers(situationNow(state, place));
 }
 
 /** The applications that serve on a ready node, and that no other machine would take over. */

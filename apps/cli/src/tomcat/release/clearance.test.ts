@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { clearanceOf, type Situation } from "../clearance/clearance.js";
 import { type ClusterState, isLastTomcat, situationOf } from "../clearance/servers.js";
 import { mayTakeOut } from "./clearance.js";
+import { awaitSlowBalancer, refugeOf } from "./leave.js";
 
 /**
  * Each word is `NODE[.TOMCAT]:STATE[/APPLICATION]`, and the first is the Tomcat of the deploy. A
@@ -209,3 +210,33 @@ test.each([
     expect(await wait(states, Infinity, true)).toEqual([true, tookMs, said]);
   },
 );
+
+const answersOf = (failed: number) => ({
+  count: 100,
+  failed,
+  recent: { count: 100, failed },
+  failedSessions: [1, 2, 3].slice(0, failed).map((tag) => ({ tag, agoMs: 0 })),
+});
+const BAD = { checksum: "bad", answers: answersOf(50) };
+const GOOD = { checksum: "good", answers: answersOf(0) };
+
+test.each([
+  ["a:serving b:serving", BAD, GOOD, "ready"],
+  ["a:serving b:serving-", BAD, GOOD, "returning"],
+  ["a:serving b:serving-", { ...BAD, balancer: "alone" }, GOOD, "returning"],
+  ["a:serving b:serving+", BAD, GOOD, "out"],
+  ["a:serving b:serving", { ...BAD, balancer: "alone" }, GOOD, undefined],
+  ["a:serving b:serving-", { ...BAD, hasManyUsers: true }, { ...GOOD, idleMs: 1e6 }, undefined],
+  ["a:serving b:serving!", BAD, GOOD, undefined],
+  ["a:serving b:failed", BAD, GOOD, undefined],
+  ["a:serving b:serving", BAD, BAD, undefined],
+  ["a:serving b:serving", BAD, { ...BAD, checksum: "good" }, undefined],
+  ["a:serving b:serving", { ...BAD, answers: answersOf(2) }, GOOD, undefined],
+])("a rollback finds a Tomcat for the users of a failing release, case %#", (text, a, b, found) => {
+  const state = stateOf(text, a, b);
+  expect(refugeOf(state, state.rows[0]!, "good")).toBe(found);
+});
+
+test("an upgrade waits for no balancer if Tomcat does not run", async () => {
+  expect(await awaitSlowBalancer("/no/such/tomcat")).not.toThrow();
+});

@@ -74,7 +74,9 @@ export async function mayTakeOut(
     const line =
       kind === "deploying"
         ? `Waiting up to ${seconds} s for another deploy to end on ${causes.join(", ")}.`
-        : `Waiting for the load balancer to use ${causes.join(", ")}.`;
+        : kind === "proxy"
+          ? "Waiting for health checks."
+          : `Waiting for the load balancer to use ${causes.join(", ")}.`;
     if (line !== told) tell(line);
     told = line;
   };
@@ -107,7 +109,11 @@ function explain(obstacle: Obstacle, { others }: Situation): string[] {
   if (obstacle.kind === "last" || obstacle.kind === "deploying")
     return others.flatMap(whyNotServing);
   const text = textOf(obstacle).replace(/^./, (first) => first.toUpperCase());
-  return [obstacle.kind === "drained" ? `${text} To go on, pass --alone.` : text];
+  return [
+    ["drained", "idle", "slow", "proxy"].includes(obstacle.kind)
+      ? `${text} To go on, pass --alone.`
+      : text,
+  ];
 }
 
 function whyNotServing({ name, state }: Server): string[] {

@@ -18,11 +18,15 @@ export function localTomcat(app: Application): Tomcat & { close(): void } {
   const { base, launch } = app.tomcat;
   const processes = processesOf(base);
   let instructions: DeployFile | undefined;
+  let errors: (() => string[]) | undefined;
   return {
     appStatus: () => askAppStatus(app),
     servlets: () => askServlets(app),
     page: (path, timeoutMs) => askPage(app, path, timeoutMs),
     failHealthChecks(before) {
+      errors = followLog(app.tomcat, processes.map(unitOf).find(Boolean));
+      instructions?.write({ before: before ?? "" });
+      if (instructions) return true;
       const folder = openFolder(launch, app.appBase, isChosenByRoot(app, "appBase"));
       if (folder === undefined) {
         say(`Cannot write to ${app.appBase}, so the release gets users before it is tested.`);
@@ -57,7 +61,7 @@ export function localTomcat(app: Application): Tomcat & { close(): void } {
     },
     // Capture how to start Tomcat now, because a bad release can kill its process.
     start: starterOf(processes),
-    errors: followLog(app.tomcat, processes.map(unitOf).find(Boolean)),
+    errors: () => errors?.() ?? [],
     nowMs: () => performance.now(),
     sleep: (ms) => delay(ms),
     close: () => instructions?.close(),

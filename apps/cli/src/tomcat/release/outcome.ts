@@ -25,6 +25,8 @@ export interface Outcome {
   sha256?: string | undefined;
   /** Whether the release fails its users on the Tomcats that run it. */
   failsUsers?: boolean;
+  /** The interval of its health checks before the deploy, if they were regular. */
+  checkIntervalMs?: number | undefined;
   /** After a deploy: this Tomcat, and the others that have another WAR. */
   place?: string;
   behind?: readonly Running[];

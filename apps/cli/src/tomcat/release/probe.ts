@@ -2,6 +2,7 @@
 import { get as getHttp, type IncomingMessage } from "node:http";
 import { get as getHttps } from "node:https";
 import { text } from "node:stream/consumers";
+import { finished } from "node:stream/promises";
 import { setupError } from "../../host/setup-error.js";
 import type { Application } from "../local/application.js";
 import { type PageAnswer, fetchPage } from "./page.js";
@@ -11,7 +12,13 @@ import { stampOf } from "./war.js";
 const ROUTE = "/META-INF/session-mesh/ready";
 const ANSWER_MS = 5_000;
 
-/** Every browser sends these, so applications read them without a test for null. */
+/** A page that has not ended by then counts by its status. */
+const BODY_MS = 3_000;
+
+/**
+ * Every browser sends these, so applications read them without a test for null. The jar knows this
+ * user agent.
+ */
 const BROWSER_HEADERS = {
   "user-agent": "session-mesh-deploy",
   accept: "*/*",
@@ -104,8 +111,18 @@ export function askPage(app: Application, page: string, timeoutMs: number): Prom
     for (const line of response?.headers["set-cookie"] ?? []) {
       cookies.set(line.replace(/=.*/, ""), line.replace(/;.*/, ""));
     }
-    return { status: response?.destroy().statusCode, location: response?.headers.location };
+    const status = response && (await breaksOff(response)) ? 500 : response?.statusCode;
+    return { status, location: response?.destroy().headers.location };
   });
+}
+
+/** Tomcat breaks a page off that fails after its status has been sent. */
+async function breaksOff(response: IncomingMessage): Promise<boolean> {
+  const isStream = response.headers["content-type"]?.startsWith("text/event-stream");
+  if (response.statusCode !== 200 || isStream) return false;
+  const signal = AbortSignal.timeout(BODY_MS);
+  await finished(response.resume(), { signal }).catch(() => {});
+  return !response.complete && !signal.aborted;
 }
 
 function request(

@@ -1,12 +1,12 @@
 /** Reads what the readiness route tells a request that has the header `Session-Mesh-Roll`. */
-import { BALANCER_VERDICTS } from "@session-mesh/sidecar";
-import { CHECKERS } from "session-mesh/internal";
+import { BALANCER_VERDICTS, readTraffic } from "@session-mesh/sidecar";
+import { CHECKERS, type Traffic } from "session-mesh/internal";
 import type { Server } from "../clearance/clearance.js";
 
 export const ROLL_HEADER = "session-mesh-roll";
 
 /** Applications, servlets and sidecars appear as digests of their names. */
-export interface RollFacts extends Pick<Server, "checks" | "checker" | "balancer"> {
+export interface RollFacts extends Traffic, Pick<Server, "checks" | "checker" | "balancer"> {
   /** Differs for each running Tomcat. A jar of 0.20 does not tell it. */
   readonly server: string | undefined;
   /** The sidecar and the number of its peers. Tomcat tells them only while it is ready. */
@@ -24,6 +24,7 @@ export function readRollFacts(header: string): RollFacts {
   const all = (wanted: string): string[] =>
     words.flatMap(([name, value]) => (name === wanted && value ? value : []));
   return {
+    ...readTraffic((name) => all(name)[0]),
     checks: (["regular", "stopped"] as const).find((each) => all("checks").includes(each)),
     balancer: BALANCER_VERDICTS.find((each) => all("balancer").includes(each)),
     checker: CHECKERS.find((each) => all("checker").includes(each)),

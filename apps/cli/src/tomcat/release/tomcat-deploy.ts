@@ -7,11 +7,12 @@ import { say } from "../../host/changes.js";
 import { catchInterrupts } from "../../host/interrupts.js";
 import { setupError } from "../../host/setup-error.js";
 import type { Situation } from "../clearance/clearance.js";
-import { isLastTomcat, situationOf } from "../clearance/servers.js";
+import { deploysInPlace, situationOf } from "../clearance/servers.js";
 import { appBasesOf, type Application, findApplication } from "../local/application.js";
 import { check, type CheckFlags, report, whyUnchecked } from "./check.js";
 import type { RestorableFile } from "./restorable-file.js";
 import { backupSummary, layoutOf } from "./layout.js";
+import { leaveFailingRelease } from "./leave.js";
 import { localTomcat } from "./local-tomcat.js";
 import { lock } from "../local/lock.js";
 import { requireDiskSpace } from "./extra-files.js";
@@ -19,7 +20,12 @@ import { isError, OLD_PAGE_MS, type Page, pathOfPage, works } from "./page.js";
 import { askPage, askAppStatus, type AppStatus } from "./probe.js";
 import { refuseImpossible, refuseRisky } from "./refusals.js";
 import { fileAtRiskInOldVersion, type Layout, ReleaseFiles } from "./release-files.js";
-import { WarReplacement, type ReplacementFlags, WAIT_SECONDS } from "./war-replacement.js";
+import {
+  WarReplacement,
+  type ReplacementFlags,
+  type Tomcat,
+  WAIT_SECONDS,
+} from "./war-replacement.js";
 import { findRunningTomcat } from "../local/running-tomcat.js";
 import type { CheckResult } from "./check-process.js";
 import { askClusterState, mayTakeOut } from "./clearance.js";
@@ -53,6 +59,7 @@ async function deployAndRecord(file: string, flags: DeployFlags, outcome: Outcom
   outcome.sha256 = sha256Of(war.bytes);
   const app = await awaitApplication(file, flags, signal);
   outcome.app = app.name;
+  outcome.checkIntervalMs = app.facts?.checkIntervalMs;
   lock(app.tomcat.base);
   const layout = layoutOf(app);
   const before = releaseIn(app, app.current);
@@ -60,10 +67,15 @@ async function deployAndRecord(file: string, flags: DeployFlags, outcome: Outcom
   const isWayBack = [layout.war.previous, layout.war.old].includes(resolve(file));
   const judge = isWayBack || flags.force ? undefined : judgeOf(app, checksum, signal);
   const attempt: Attempt = { isWayBack, judge, hasReplaced: false, isDeployed: false };
+  let tomcat: ReturnType<typeof localTomcat> | undefined;
   try {
-    await deploy(app, war, layout, flags, signal, attempt);
+    const appStatus = await requirePossible(app, war, layout, flags);
+    tomcat = localTomcat(app);
+    if (isWayBack && !flags.alone) await leaveFailingRelease(app, checksum, tomcat);
+    await deploy({ app, appStatus, tomcat, war, layout }, flags, signal, attempt);
     attempt.isDeployed = true;
   } finally {
+    tomcat?.close();
     outcome.failsUsers = judge?.hasRejected === true;
     Object.assign(outcome, recordAttempt(app, layout.war, before, attempt));
   }
@@ -89,20 +101,35 @@ function judgeOf(app: Application, checksum: string, signal: AbortSignal): Judge
   return new Judge(app.name, { look, say, sleep, signal, nowMs: () => performance.now() });
 }
 
-async function deploy(
+async function requirePossible(
   app: Application,
   war: War,
   layout: Layout,
   flags: DeployFlags,
-  signal: AbortSignal,
-  attempt: Attempt,
-): Promise<void> {
+): Promise<AppStatus> {
   const appStatus = await askAppStatus(app);
   refuseImpossible(app, appStatus, flags);
   requireDiskSpace(dirname(app.war), war.bytes.length + war.unpackedBytes);
   const fileAtRisk = flags.force ? undefined : fileAtRiskInOldVersion(app, layout.user);
   if (fileAtRisk) throw setupError("SM_RELEASE_OLD_VERSION", { file: JSON.stringify(fileAtRisk) });
+  return appStatus;
+}
 
+/** What is deployed, and where. */
+interface Target {
+  readonly app: Application;
+  readonly appStatus: AppStatus;
+  readonly tomcat: Tomcat;
+  readonly war: War;
+  readonly layout: Layout;
+}
+
+async function deploy(
+  { app, appStatus, tomcat, war, layout }: Target,
+  flags: DeployFlags,
+  signal: AbortSignal,
+  attempt: Attempt,
+): Promise<void> {
   // If an earlier deploy was killed, its backup WAR is the last good release.
   const isResumed =
     layout.war.hasBackup() && !(await servesItsWar(app, layout.war, appStatus, flags));
@@ -133,7 +160,7 @@ async function deploy(
     if (app.current === undefined) return false;
     // A sidecar that cannot be asked must not keep a forced deploy from repairing a site.
     const cluster = await askClusterState(app).catch(() => undefined);
-    return cluster !== undefined && isLastTomcat(cluster.state, cluster.place);
+    return cluster !== undefined && deploysInPlace(cluster.state, cluster.place);
   };
   // The load balancer has time to take this Tomcat out only if the application stops first.
   const isShielded = stopsApp && app.facts?.checkIntervalMs !== undefined;
@@ -144,14 +171,12 @@ async function deploy(
   // What this command unpacks gets the permissions that Tomcat would give it.
   process.umask(app.tomcat.launch.umask);
   const files = new ReleaseFiles(layout, war, isResumed);
-  const tomcat = localTomcat(app);
   try {
     await new WarReplacement(tomcat, files, plan, say)
       .run()
       .finally(() => backupSummary(app).forEach((line) => say(line)));
   } finally {
     attempt.hasReplaced = files.hasReplaced();
-    tomcat.close();
     layout.war.unstage();
   }
 }
@@ -186,7 +211,19 @@ async function requireClearance(
   const holdsRequests = !flags.restart && app.facts?.checkIntervalMs === undefined;
   const look = async (): Promise<Situation | undefined> => {
     const cluster = await askClusterState(app);
-    return cluster && { ...situationOf(cluster.state, cluster.place), holdsRequests };
+    if (!cluster) return undefined;
+    const { state, place } = cluster;
+    // A proxy before two Tomcats of one machine knows both.
+    const beside = state.rows.filter(
+      ({ name, node }) => name === place.name && node === place.node,
+    );
+    const leavesProxy = flags.restart === true && beside.length === 1;
+    return {
+      ...situationOf(state, place),
+      holdsRequests,
+      canWorkInPlace: !flags.restart,
+      leavesProxy,
+    };
   };
   const seconds = flags.wait ?? WAIT_SECONDS;
   const isFree = await mayTakeOut(look, { seconds, signal, isForced: flags.force === true });

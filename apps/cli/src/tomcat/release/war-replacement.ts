@@ -81,7 +81,7 @@ export interface Plan {
   beforeChange(hasExtraFiles: boolean): Promise<void>;
   /** From here on, the deploy cannot be cancelled. */
   onChange(): void;
-  /** Whether it is known that no other Tomcat takes the application's users. */
+  /** Whether no other Tomcat is sure to take the application's users. */
   askIsLast(): Promise<boolean>;
 }
 
@@ -177,8 +177,8 @@ export class WarReplacement {
     if (mayLoseUploads && !flags.restart && !flags.force)
       throw setupError("SM_RELEASE_UPLOADS", { app });
     this.#failsHealthChecks = this.#tomcat.failHealthChecks(before.startId);
-    const takeOut = (): number => (noticeMs > 0 && this.#tomcat.leave() ? noticeMs : 0);
-    if (!isLast) await judge?.beforeReplacement(takeOut);
+    const takeOut = (): number => (!isLast && noticeMs > 0 && this.#tomcat.leave() ? noticeMs : 0);
+    await judge?.beforeReplacement(takeOut);
     this.#plan.onChange();
     this.#files.stage();
     const { war, isResumed } = this.#files;
@@ -194,13 +194,15 @@ export class WarReplacement {
     this.#staysReady = this.#tomcat.stayReady();
     if (!this.#staysReady) return;
     this.#say(
-      `No other Tomcat takes the users of ${this.#plan.app}, so this one stays ready, and they meet the new release before it is tested. ` +
+      `No other Tomcat is sure to take the users of ${this.#plan.app}, so this one stays ready, and they meet the new release before it is tested. ` +
         "While the application is stopped, requests wait. They get errors beyond `holdMs`, half of the threads, or the balancer's time-out.",
     );
   }
 
   async #deploy(before: AppStatus, servlets: RollFacts["servlets"]): Promise<Verdict> {
-    const { page, flags } = this.#plan;
+    const { page, flags, noticeMs } = this.#plan;
+    // The default leaves room for the usual notice only.
+    const slowNoticeMs = noticeMs > SLOW_START_MS ? noticeMs : 0;
     if (flags.restart) await this.#whileStopped(() => this.#say(this.#files.replace()));
     else {
       this.#prepareForDeletionAtStop(before);
@@ -210,7 +212,7 @@ export class WarReplacement {
     const verdict = await this.#await({
       isNew: true,
       previousStartId: before.startId,
-      seconds: flags.wait ?? WAIT_SECONDS,
+      seconds: flags.wait ?? WAIT_SECONDS + Math.round(slowNoticeMs / 1_000),
       page,
     });
     if (verdict.kind === "fails") return verdict;
@@ -352,7 +354,7 @@ export class WarReplacement {
     const effect = this.#staysReady
       ? "Users who wait for a start get 503 if it is too long."
       : "No health checks arrive here, so users wait for a start, and get 503 if it is too long. " +
-        "With --restart, the proxy turns to another Tomcat instead.";
+        "With --restart, a proxy that knows all Tomcats turns to another one instead.";
     this.#say(`${subject} ${Math.round(ms / 1_000)} s. ${effect}`);
   }
 

@@ -43,8 +43,22 @@ export interface AttributeCount {
   readonly count: number;
 }
 
+/** What a Tomcat has seen of its users and its load balancer. A jar of 0.21 tells only the interval. */
+export interface Traffic {
+  /** The interval of the health checks, while they are regular. */
+  readonly checkIntervalMs?: Millis | undefined;
+  /** The balancer would need longer to notice a stop than Tomcat's unit allows. */
+  readonly isNoticeShort?: boolean | undefined;
+  /** `local`: all its users' connections come from its own machine. Absent before the first user. */
+  readonly usersFrom?: "local" | "remote" | undefined;
+  /** The time since its last user, or since it began to look. */
+  readonly idleMs?: Millis | undefined;
+  /** At least five sessions were used there in the last five minutes. */
+  readonly hasManyUsers?: boolean | undefined;
+}
+
 /** One application in one app server. */
-export interface Application {
+export interface Application extends Traffic {
   readonly name: string;
   /** Which Tomcat runs it, by the end of its CATALINA_BASE. Only if the machine has several. */
   readonly tomcat?: string;
@@ -55,8 +69,6 @@ export interface Application {
   readonly hasDeployed?: true;
   /** The time since the last health check of its Tomcat, if regular ones have stopped. */
   readonly uncheckedMs?: Millis;
-  /** The interval of those checks, while they are regular. */
-  readonly checkIntervalMs?: Millis;
   /**
    * What its Tomcat concludes from HAProxy's health checks.
    *

@@ -13,7 +13,12 @@ import {
   incompatibleWith,
   placesOf,
 } from "session-mesh/internal";
-import { BALANCER_VERDICTS, readAnswers, type TomcatFacts } from "../../../tomcat/tomcat-facts.js";
+import {
+  BALANCER_VERDICTS,
+  readAnswers,
+  readTraffic,
+  type TomcatFacts,
+} from "../../../tomcat/tomcat-facts.js";
 import { APPLICATION_STATES } from "../../../tomcat/applications.js";
 import {
   array,
@@ -101,7 +106,8 @@ function facts(args: readonly Buffer[], { keyspace }: CommandContext): Reply {
     noticeMs: number("noticeMs"),
     holdMs: number("holdMs"),
     checkedAgoMs: number("checkedAgoMs"),
-    checkIntervalMs: number("checkIntervalMs"),
+    ...readTraffic(text),
+    isUnvisited: text("users") === "none" || undefined,
     fastestCheckMs: number("fastestCheckMs"),
     uncheckedMs: number("uncheckedMs"),
     balancer: BALANCER_VERDICTS.find((each) => each === text("balancer")),

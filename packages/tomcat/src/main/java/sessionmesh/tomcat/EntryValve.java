@@ -8,6 +8,8 @@ import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.core.StandardPipeline;
 import sessionmesh.tomcat.internal.drain.DrainValve;
+import sessionmesh.tomcat.internal.drain.ServerReadiness;
+import sessionmesh.tomcat.internal.drain.UserTraffic;
 import sessionmesh.tomcat.internal.jvm.Unchecked;
 import sessionmesh.tomcat.internal.release.AnswerCounter;
 import sessionmesh.tomcat.internal.request.Exchange;
@@ -21,7 +23,12 @@ import sessionmesh.tomcat.internal.request.Exchange;
  * request that uses no session of the mesh.
  */
 public final class EntryValve implements Valve {
+  private final UserTraffic users;
   private volatile Valve next;
+
+  private EntryValve(UserTraffic users) {
+    this.users = users;
+  }
 
   /** Puts a DrainValve and an EntryValve first in the Engine's pipeline, unless that is done. */
   static synchronized void install(Engine engine) throws ReflectiveOperationException {
@@ -31,8 +38,8 @@ public final class EntryValve implements Valve {
     // them. So set its private field.
     Field first = StandardPipeline.class.getDeclaredField("first");
     first.setAccessible(true);
-    EntryValve valve = new EntryValve();
-    // This constructor can add the ReadinessValve to the pipeline, so call it before getFirst().
+    // This can add the ReadinessValve to the pipeline, so call it before getFirst().
+    EntryValve valve = new EntryValve(ServerReadiness.of(engine).users);
     DrainValve drain = new DrainValve(engine, valve);
     valve.setNext(pipeline.getFirst());
     first.set(pipeline, drain);
@@ -62,7 +69,9 @@ public final class EntryValve implements Valve {
     Exchange exchange = Exchange.current();
     if (exchange == null) return;
     exchange.gate.onEngineReturned();
-    AnswerCounter.onAnswer(request, exchange);
+    String sessionId = AnswerCounter.liveSessionOf(request, exchange);
+    users.onAnswer(request, sessionId);
+    AnswerCounter.onAnswer(request, sessionId);
   }
 
   @Override

@@ -13,18 +13,22 @@ import javax.servlet.ServletException;
 import javax.servlet.http.HttpServlet;
 import org.apache.catalina.Host;
 import org.apache.catalina.Wrapper;
+import org.apache.catalina.connector.Connector;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.core.StandardHost;
 import org.apache.catalina.startup.FailedContext;
 import org.apache.catalina.startup.HostConfig;
 import org.apache.catalina.startup.Tomcat;
+import org.apache.catalina.valves.RemoteIpValve;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
+import sessionmesh.kit.Logs;
 import sessionmesh.kit.Pair;
 import sessionmesh.kit.Patience;
 import sessionmesh.tomcat.internal.drain.ServerReadiness;
@@ -33,6 +37,7 @@ import sessionmesh.tomcat.internal.drain.ServerReadiness;
 @ExtendWith(Cleanup.class)
 class RollTest {
   private static final String ROLL = "Session-Mesh-Roll";
+  private static final String FORWARDED = "X-Forwarded-For";
 
   private final Site site = new Site();
 
@@ -61,13 +66,59 @@ class RollTest {
     Server near = site.start(manager -> manager.setPort(pair.near.port));
     Server far = site.start(manager -> manager.setPort(pair.far.port));
     Patience.untilEquals(
-        "checks=unknown server=X node=X peers=1 serving=X",
-        () -> header(near, "").replaceAll("[0-9a-f]{8,}", "X"));
+        "checks=unknown server=X idleMs=X users=none node=X peers=1 serving=X",
+        () -> header(near, "").replaceAll("[0-9a-f]{8,}|(?<=idleMs=)\\d+", "X"));
     assertNotEquals(values(near, "", "server"), values(far, "", "server"));
     assertNotEquals(values(near, "", "node"), values(far, "", "node"));
     assertTrue(new Browser().get(near.url(Server.READY)).headers().firstValue(ROLL).isEmpty());
     pair.cut();
     assertEquals(List.of("0"), values(near, "", "peers"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(Protocol.class)
+  @SuppressWarnings("PMD.AvoidUsingHardCodedIP") // reason: nothing connects to this address
+  void usersComeFromTheConnectionsPeerWhateverAProxySays(Protocol protocol) throws Exception {
+    Server server = site.prepare(manager -> {});
+    server.tomcat.getEngine().getPipeline().addValve(new RemoteIpValve());
+    Connector connector = protocol.addTo(server);
+    server.add("");
+    server.start();
+    Browser user = new Browser();
+    server.set(user, "name", "ada");
+    assertEquals(List.of(), values(server, "", "usersFrom"));
+    protocol.ask(connector, user, Server.query(Server.reading("name"))).body().read();
+    Patience.untilEquals(List.of("local"), () -> values(server, "", "usersFrom"));
+    String query = Server.query((request, response) -> request.getRemoteAddr());
+    for (int i = 0; i < 2; i++)
+      assertEquals("192.0.2.7", user.get(server.url("/" + query), FORWARDED, "192.0.2.7").text());
+    assertEquals(List.of("local"), values(server, "", "usersFrom"));
+    assertEquals(List.of(), values(server, "", "users"));
+  }
+
+  @Test
+  void requestsOfADeployAreNoUsers() throws Exception {
+    Server server = site.start();
+    Browser command = new Browser();
+    server.set(command, "name", "ada");
+    String url = server.url("/" + Server.query(Server.reading("name")));
+    for (int i = 0; i < 2; i++) command.get(url, "User-Agent", "session-mesh-deploy");
+    assertEquals(List.of("none"), values(server, "", "users"));
+  }
+
+  @Test
+  void checksThatAreTooSlowForASetNoticeGetOneWarningAndStopNoRoll() throws Exception {
+    Logs logs = new Logs();
+    Server server = site.start(manager -> manager.setNoticeMs(100));
+    Patience.until(
+        "Tomcat warns",
+        () -> {
+          Thread.sleep(50);
+          server.check();
+          return !values(server, "", "checkIntervalMs").isEmpty();
+        });
+    assertEquals(List.of(), values(server, "", "notice"));
+    Patience.untilEquals(1, () -> logs.with("SM_TOMCAT_SLOW_CHECKS").size());
   }
 
   @Test

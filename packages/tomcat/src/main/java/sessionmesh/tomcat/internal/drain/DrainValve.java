@@ -94,7 +94,7 @@ public final class DrainValve implements Valve {
     response.setHeader("Connection", "close");
   }
 
-  private static boolean isAjp(Request request) {
+  static boolean isAjp(Request request) {
     return request.getConnector().getProtocolHandler() instanceof AbstractAjpProtocol;
   }
 

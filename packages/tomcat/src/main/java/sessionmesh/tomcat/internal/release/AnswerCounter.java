@@ -10,11 +10,14 @@ import java.util.concurrent.TimeUnit;
 import org.apache.catalina.Context;
 import org.apache.catalina.Wrapper;
 import org.apache.catalina.connector.Request;
+import org.apache.coyote.ActionCode;
+import org.apache.coyote.Response;
 import sessionmesh.tomcat.internal.request.Exchange;
 
 /**
  * Counts the answers that one start of an application has given its users, and the 500s among them.
- * A deploy judges a release by these counts, and {@code status} reports them.
+ * A JSP that has failed counts as a 500. A deploy judges a release by these counts, and {@code
+ * status} reports them.
  *
  * <p>Only a request that brings a live session counts, because a bot can provoke 500s from any
  * release. The exception is a request for a servlet that cannot start, which no input causes.
@@ -42,23 +45,43 @@ public final class AnswerCounter {
   private long count;
   private long failed;
 
+  /** Returns the id of the live session that the request has brought, or null. */
+  public static String liveSessionOf(Request request, Exchange exchange) {
+    Context context = request.getContext();
+    String id = request.getRequestedSessionId();
+    boolean isLive =
+        context != null
+            && id != null
+            && exchange.hasLookedUp(context, id)
+            && exchange.lookupResult(context, id) != null;
+    return isLive ? id : null;
+  }
+
+  /** Whether {@code tomcat deploy} is testing a page. */
+  public static boolean isFromDeploy(Request request) {
+    return "session-mesh-deploy".equals(request.getHeader("User-Agent"));
+  }
+
   /**
    * Counts a request that leaves the Engine. An asynchronous one counts after its last dispatch.
    */
-  public static void onAnswer(Request request, Exchange exchange) {
+  public static void onAnswer(Request request, String sessionId) {
     Context context = request.getContext();
     if (context == null || request.isAsync() || request.getNote(COUNTED_NOTE) != null) return;
-    String id = request.getRequestedSessionId();
-    boolean isLive =
-        id != null
-            && exchange.hasLookedUp(context, id)
-            && exchange.lookupResult(context, id) != null;
-    boolean hasFailed = request.getResponse().getStatus() == 500;
-    if (!isLive && !(hasFailed && lacksServlet(request.getWrapper()))) return;
+    boolean isHidden = JspFailures.isHiddenIn(request);
+    boolean hasFailed = isHidden || request.getResponse().getStatus() == 500;
+    if (isHidden && isFromDeploy(request)) reveal(request.getResponse().getCoyoteResponse());
+    if (sessionId == null && !(hasFailed && lacksServlet(request.getWrapper()))) return;
     StartResultListener start = StartResultListener.of(context);
     if (start == null) return;
     request.setNote(COUNTED_NOTE, true);
-    start.answers.add(isLive ? id : null, hasFailed);
+    start.answers.add(sessionId, hasFailed);
+  }
+
+  /** Once the status is sent, breaks the response off, as Tomcat does without an error page. */
+  private static void reveal(Response response) {
+    if (response.isCommitted()) response.action(ActionCode.CLOSE_NOW, null);
+    else response.setStatus(500);
   }
 
   private static boolean lacksServlet(Wrapper wrapper) {

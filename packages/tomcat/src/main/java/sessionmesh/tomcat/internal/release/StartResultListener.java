@@ -114,6 +114,7 @@ public final class StartResultListener implements LifecycleListener {
         startDurationMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganAtNanos);
         watchedWar = WatchedWar.of(context, loadedFiles);
         servletsAtStart = StartupServlets.of(context);
+        JspFailures.watch(context);
         hasSucceeded = true;
         break;
       case Lifecycle.CONFIGURE_STOP_EVENT:
