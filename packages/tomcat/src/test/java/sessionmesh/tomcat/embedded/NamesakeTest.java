@@ -27,6 +27,7 @@ import sessionmesh.tomcat.MeshManager;
 @ExtendWith(Cleanup.class)
 class NamesakeTest {
   private static final String CODE = "SM_TOMCAT_NAMESAKE";
+  private static final String WARNING = "SM_TOMCAT_POSSIBLE_NAMESAKE";
   private static final Consumer<MeshManager> DEFAULTS = manager -> {};
 
   private final String keyPrefix = UUID.randomUUID().toString();
@@ -154,7 +155,7 @@ class NamesakeTest {
   void holdingPageStartsBesideTheShopAndIsLogged() throws Exception {
     startShop("Shop");
     assertTrue(runs(start(directoryOf("index.html"), "Maintenance", DEFAULTS)));
-    assertEquals(1, logs.with(CODE).size());
+    assertEquals(List.of(1, 0), List.of(logs.with(WARNING).size(), logs.with(CODE).size()));
   }
 
   @Test
@@ -162,7 +163,7 @@ class NamesakeTest {
     start(directoryOf("a.jsp", "b.jsp", "c.jsp", "d.jsp"), "Maintenance", DEFAULTS);
     until("the holding page has reported", this::isAnyReported);
     assertTrue(runs(start(shop(), "Shop", DEFAULTS)));
-    logs.await(CODE);
+    logs.await(WARNING);
   }
 
   @Test

@@ -72,7 +72,7 @@ public final class NamesakeCheck {
     Optional<Comparison> found = askForStranger();
     if (found.isPresent() && !found.get().isUncertain)
       throw new LifecycleException(problemOf(found.get()));
-    found.map(this::problemOf).ifPresent(LOG::error);
+    found.ifPresent(this::log);
     isSettled = found.isPresent();
   }
 
@@ -83,9 +83,9 @@ public final class NamesakeCheck {
   public List<Object> facts() {
     boolean isLast = fingerprint != null && System.nanoTime() - askedAtNanos >= REPEAT_AFTER_NANOS;
     if (!isSettled && question != null && (fingerprint == null || isLast)) {
-      Optional<String> problem = askForStranger().map(this::problemOf);
-      problem.ifPresent(LOG::error);
-      isSettled = isLast || problem.isPresent();
+      Optional<Comparison> found = askForStranger();
+      found.ifPresent(this::log);
+      isSettled = isLast || found.isPresent();
     }
     return fingerprint == null
         ? Collections.emptyList()
@@ -97,6 +97,13 @@ public final class NamesakeCheck {
     askedAtNanos = System.nanoTime();
     answer.ifPresent(it -> fingerprint = it.fingerprint);
     return answer.filter(it -> !it.stranger.isEmpty());
+  }
+
+  private void log(Comparison found) {
+    if (found.isUncertain)
+      LOG.warn(
+          Problem.SM_TOMCAT_POSSIBLE_NAMESAKE.message(name, found.node, found.stranger, setting));
+    else LOG.error(problemOf(found));
   }
 
   private String problemOf(Comparison found) {
