@@ -98,6 +98,7 @@ export const PARTS: Readonly<Record<string, string[]>> = {
   ],
   simulation: ["test/processes/simulation/**"],
   setup: ["test/systems/setup/**"],
+  balancers: ["test/systems/balancers/**"],
   machines: ["**/*.installed.test.ts"],
   node: [
     "**/*.packed.test.ts",

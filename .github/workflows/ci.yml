@@ -25,6 +25,7 @@ jobs:
             defects,
             simulation,
             setup,
+            balancers,
             machines,
             node,
             deploys,

@@ -79,6 +79,7 @@ jobs:
             defects,
             simulation,
             setup,
+            balancers,
             machines,
             node,
             deploys,

@@ -81,6 +81,11 @@ export class PlainSite {
     return this.machines[0]!;
   }
 
+  /** The namespace from which a load balancer reaches the machines. */
+  get hub(): string {
+    return this.#site.network.hub.namespace;
+  }
+
   get url(): string {
     return `http://127.0.0.1:${this.#port}`;
   }

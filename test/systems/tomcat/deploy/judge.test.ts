@@ -77,7 +77,14 @@ describe.skipIf(missing ?? missingProxy)("a deploy", { timeout: 2 * PATIENCE_MS 
     expect(await ending(runNode([...BUILT, "status"]))).toMatch(
       /\(one\) has answered \d+ of its users' last \d+ requests with 500/,
     );
+    await deploy.untilPrinted(/REFUSED/, PATIENCE_MS);
+    const verdictAtMs = Date.now();
     const output = await ending(deploy);
+    expect(output).toContain("now moves them away");
+    // The command starts, and HAProxy needs two checks.
+    const lateMs = shop.failures.at(-1)!.atMs - verdictAtMs;
+    process.stderr.write(`The last request failed ${lateMs} ms after the verdict\n`);
+    expect(lateMs).toBeLessThan(12_000);
     expect(output).toMatch(/^exit 1.*rolled back from.*REFUSED.*earlier release again/s);
     expect(await shop.releases()).toEqual(before);
     expect(new Set(shop.failures.map(({ status }) => status))).toEqual(new Set(["500"]));

@@ -25,8 +25,6 @@ const CHECKED: typeof KINDS = {
   "busy-told": { state: "serving", hasManyUsers: true, idleMs: 0, checker: "haproxy" },
   quiet: { state: "serving", idleMs: 299_000 },
   idle: { state: "serving", idleMs: 300_000 },
-  local: { state: "serving", usersFrom: "local" },
-  remote: { state: "serving", usersFrom: "remote" },
   slow: { state: "serving", checks: "regular", isNoticeShort: true },
 };
 
@@ -97,17 +95,6 @@ test.each([
 ])("with %s, a deploy goes on, and keeps the users: %s", (site, keeps) => {
   const situation = { ...situationOf(site), canWorkInPlace: true };
   expect([actionOf(situation, 0), keepsUsers(situation)]).toEqual(["go", keeps]);
-});
-
-test.each([
-  ["local plain", "stop"],
-  ["local local", "stop"],
-  ["local remote", "go"],
-  ["local well", "go"],
-  ["remote local", "go"],
-])("with %s, a restart that leaves the proxy running must %s", (site, action) => {
-  expect(actionOf({ ...situationOf(site), leavesProxy: true }, 1e6)).toBe(action);
-  expect(actionOf(situationOf(site), 0)).toBe("go");
 });
 
 test("a machine outside the list excuses stopped checks, but not the balancer's own word", () => {

@@ -1,7 +1,6 @@
 /** Decides whether a server may be taken out. Every command that takes one out asks this. */
 import type { Millis } from "session-mesh";
 import { type Application, isOnlyMonitored, type Traffic } from "session-mesh/internal";
-import { isBehindOwnProxy } from "./traffic.js";
 
 /** One Tomcat, or one host of a roll. An absent field means that nothing is known. */
 export interface Server extends Traffic, Pick<Application, "checker" | "balancer"> {
@@ -34,8 +33,6 @@ export interface Situation {
   readonly holdsRequests?: boolean;
   /** The command can do that too, if it is in doubt whether the users would move. */
   readonly canWorkInPlace?: boolean;
-  /** The command stops Tomcat, and cannot stop a proxy on its machine. */
-  readonly leavesProxy?: boolean;
 }
 
 /** Why `server` cannot be taken out. `causes` names the servers that are to blame. */
@@ -48,8 +45,7 @@ export interface Obstacle {
     | "maintenance"
     | "drained"
     | "idle"
-    | "slow"
-    | "proxy";
+    | "slow";
   readonly server: string;
   readonly causes: readonly string[];
 }
@@ -92,7 +88,6 @@ export function clearanceOf(situation: Situation, patience: Patience): Clearance
     drained: RISE_MS,
     idle: 0,
     slow: 0,
-    proxy: RETURN_MS,
   };
   if (obstacles.some(({ kind }) => waitedMs < waitsMs[kind])) return { action: "wait", obstacles };
   const isFinal = obstacles.some(({ kind }) => kind === "last" || kind === "deploying");
@@ -132,9 +127,6 @@ function obstaclesIn(situation: Situation): Obstacle[] {
     if (doubt) obstacles.push(doubt);
   }
   if (holdsRequests) return obstacles;
-  // A proxy that knows all Tomcats reaches the others from outside.
-  const mayKnowAll = others.some(({ usersFrom }) => usersFrom === "remote");
-  if (situation.leavesProxy && isBehindOwnProxy(here, others) && !mayKnowAll) add("proxy", [here]);
   const substitutes = others.filter((each) => canServe(each) && !isLeftOut(each, here));
   if (substitutes.length > 0 && substitutes.every((each) => each.lacksServlet))
     add("servlet", substitutes);

@@ -18,8 +18,6 @@ export function textOf({ kind, server, causes }: Obstacle): string {
       return `${server} has many users, and ${names} has had none for five minutes. If the load balancer has drained ${names}, a restart of ${server} leaves the site without a server. End that drain, and try again when a user has been there. If the users are only sticky, you can go on.`;
     case "slow":
       return `the load balancer checks ${server} too rarely to notice a stop in the time that Tomcat has for it, so requests would fail. Check more often, or raise TimeoutStopSec of Tomcat's unit, and remove any ExecStop that calls shutdown.sh. If the balancer needs fewer than three failed checks, set noticeMs. See docs/guides/PROXIES.md#slow-health-checks.`;
-    case "proxy":
-      return `the users of ${server} come through a proxy on its machine, and no health checks arrive, so that proxy would answer them with errors while Tomcat is down. Deploy without --restart, or let the load balancer check the readiness route.`;
     case "drained":
       return `HAProxy reports that it uses only one of ${server} ${names}, so a restart of that one leaves the site without a server. End the drain or the maintenance first. HAProxy shows a backup like a drained server, so you can go on if one of them is a backup, or if you take out only the drained one.`;
   }

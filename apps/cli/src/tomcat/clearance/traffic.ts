@@ -43,11 +43,3 @@ export function pauseSecondsOf(
 export function hasChecks(server: Checked): boolean {
   return server.checks === "regular" || server.checkIntervalMs !== undefined;
 }
-
-/**
- * Whether a proxy on its machine would turn its closed port into errors that no balancer sees.
- * Checks on another server count, because one that has just started has measured none.
- */
-export function isBehindOwnProxy(server: Checked, others: readonly Checked[]): boolean {
-  return server.usersFrom === "local" && ![server, ...others].some(hasChecks);
-}

@@ -74,9 +74,7 @@ export async function mayTakeOut(
     const line =
       kind === "deploying"
         ? `Waiting up to ${seconds} s for another deploy to end on ${causes.join(", ")}.`
-        : kind === "proxy"
-          ? "Waiting for health checks."
-          : `Waiting for the load balancer to use ${causes.join(", ")}.`;
+        : `Waiting for the load balancer to use ${causes.join(", ")}.`;
     if (line !== told) tell(line);
     told = line;
   };
@@ -110,7 +108,7 @@ function explain(obstacle: Obstacle, { others }: Situation): string[] {
     return others.flatMap(whyNotServing);
   const text = textOf(obstacle).replace(/^./, (first) => first.toUpperCase());
   return [
-    ["drained", "idle", "slow", "proxy"].includes(obstacle.kind)
+    ["drained", "idle", "slow"].includes(obstacle.kind)
       ? `${text} To go on, pass --alone.`
       : text,
   ];

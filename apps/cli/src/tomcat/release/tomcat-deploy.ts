@@ -211,19 +211,8 @@ async function requireClearance(
   const holdsRequests = !flags.restart && app.facts?.checkIntervalMs === undefined;
   const look = async (): Promise<Situation | undefined> => {
     const cluster = await askClusterState(app);
-    if (!cluster) return undefined;
-    const { state, place } = cluster;
-    // A proxy before two Tomcats of one machine knows both.
-    const beside = state.rows.filter(
-      ({ name, node }) => name === place.name && node === place.node,
-    );
-    const leavesProxy = flags.restart === true && beside.length === 1;
-    return {
-      ...situationOf(state, place),
-      holdsRequests,
-      canWorkInPlace: !flags.restart,
-      leavesProxy,
-    };
+    const canWorkInPlace = !flags.restart;
+    return cluster && { ...situationOf(cluster.state, cluster.place), holdsRequests, canWorkInPlace };
   };
   const seconds = flags.wait ?? WAIT_SECONDS;
   const isFree = await mayTakeOut(look, { seconds, signal, isForced: flags.force === true });
