@@ -14,13 +14,23 @@ const PAGE = `<%@ page errorPage="sorry.jsp" %><%
   if (request.getParameter("fails") != null) throw new IllegalStateException("no cart");
 %>`;
 
-describe.skipIf(missing).each(RELEASES)("on Tomcat %s", { timeout: PATIENCE_MS }, (release) => {
+const WEB_XML = `<web-app><servlet>
+  <servlet-name>jsp</servlet-name><servlet-class>org.apache.jasper.servlet.JspServlet</servlet-class>
+</servlet><servlet-mapping>
+  <servlet-name>jsp</servlet-name><url-pattern>*.jsp</url-pattern>
+</servlet-mapping></web-app>`;
+
+/** Debian has no compiler for the JSPs of Tomcat 11. */
+const WITH_JASPER = RELEASES.filter((each) => each !== "11");
+
+describe.skipIf(missing).each(WITH_JASPER)("on Tomcat %s", { timeout: PATIENCE_MS }, (release) => {
   const site = shareSite(release);
 
   beforeAll(async () => {
     const { machine } = site();
     machine.write("pages/cart.jsp", PAGE);
     machine.write("pages/sorry.jsp", '<%@ page isErrorPage="true" %>Sorry');
+    machine.write("pages/WEB-INF/web.xml", WEB_XML);
     renameSync(join(machine.base, "pages"), join(machine.base, "webapps/pages"));
     await machine.untilAnswers("/pages/cart.jsp?kb=0", "200 ");
   }, PATIENCE_MS);

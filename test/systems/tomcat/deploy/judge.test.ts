@@ -77,7 +77,7 @@ describe.skipIf(missing ?? missingProxy)("a deploy", { timeout: 2 * PATIENCE_MS 
     expect(await ending(runNode([...BUILT, "status"]))).toMatch(
       /\(one\) has answered \d+ of its users' last \d+ requests with 500/,
     );
-    await deploy.untilPrinted(/REFUSED/, PATIENCE_MS);
+    await deploy.until("the verdict", () => deploy.output.includes("REFUSED"), PATIENCE_MS);
     const verdictAtMs = Date.now();
     const output = await ending(deploy);
     expect(output).toContain("now moves them away");

@@ -21,6 +21,9 @@ import { jarsOf, type Release } from "../../../kit/sites/tomcats.js";
 export const ROUTE = "/META-INF/session-mesh/ready";
 export const PATIENCE_MS = 300_000;
 
+/** Debian's Tomcat depends on it. */
+const JSP_COMPILER = "/usr/share/java/eclipse-jdt-core.jar";
+
 /** The user nobody, if the tests run as root. */
 export const USER = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
 
@@ -71,7 +74,7 @@ export class Machine {
     for (const name of ["lib", "webapps"]) mkdirSync(join(this.base, name));
     const jar = `session-mesh-tomcat${release === "9" ? 9 : 10}.jar`;
     copyFileSync(join(ROOT, "packages/tomcat/dist/jars", jar), join(this.base, "lib", jar));
-    for (const each of jarsOf(release)) copyFileSync(each, join(this.base, "lib", basename(each)));
+    for (const each of [...jarsOf(release), JSP_COMPILER]) copyFileSync(each, join(this.base, "lib", basename(each)));
     copyFileSync(war, this.war);
     this.handOver(".");
     const log = openSync(join(this.base, "logs/catalina.out"), "a");
