@@ -51,7 +51,8 @@ const MODULES =
 
 /** Without health checks. It avoids a server for 60 s after a refused connection. */
 export const apache: Balancer = (file, address, servers) => {
-  const load = (name: string) => `LoadModule ${name}_module /usr/lib/apache2/modules/mod_${name}.so`;
+  const load = (name: string) =>
+    `LoadModule ${name}_module /usr/lib/apache2/modules/mod_${name}.so`;
   const text = `${MODULES.split(" ").map(load).join("\n")}
     ServerName shop\nListen ${address}\nUser www-data\nGroup www-data
     DefaultRuntimeDir ${join(file, "..")}\nPidFile ${file}.pid\nErrorLog ${file}.log
@@ -79,7 +80,13 @@ export async function startBalancer(site: PlainSite, balancer: Balancer, front: 
     timeout connect 30s\ntimeout client 10m\ntimeout server 10m
     server balancer ${address} namespace ${site.hub}\n`,
   );
-  const program = startWithTest("ip", "netns", "exec", site.hub, ...balancer(file, address, servers));
+  const program = startWithTest(
+    "ip",
+    "netns",
+    "exec",
+    site.hub,
+    ...balancer(file, address, servers),
+  );
   const relay = startWithTest(...HAPROXY, `${file}.relay`);
   const stop = () => Promise.all([program.stop(), relay.stop()]);
   const url = `http://${address}`;

@@ -25,7 +25,12 @@ const checked = (name: string, balancer: Balancer, proxy: Front): Row => ({
 });
 
 const unchecked = (name: string, balancer: Balancer, proxy: Front): Row[] =>
-  (["Tomcat", proxy] as const).map((front) => ({ name, balancer, hasChecks: false, fronts: [front] }));
+  (["Tomcat", proxy] as const).map((front) => ({
+    name,
+    balancer,
+    hasChecks: false,
+    fronts: [front],
+  }));
 
 export const ROWS: readonly Row[] = [
   checked("HAProxy with send-state", TOLD, "Apache"),

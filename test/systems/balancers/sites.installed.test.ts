@@ -167,7 +167,8 @@ describe.skipIf(whyNot)("users notice no command", { timeout: 20 * MINUTES }, ()
     await reset("session-mesh.deb");
     const balancer = haproxy(USUAL_CHECK, "weight 0");
     await openShop({ balancer, fronts: ["Tomcat"], hasChecks: true });
-    const isIdle = async () => Number(/idleMs=(\d+)/.exec(await two.run(`sleep 5; ${FACTS}`))![1]) > 5 * MINUTES;
+    const isIdle = async () =>
+      Number(/idleMs=(\d+)/.exec(await two.run(`sleep 5; ${FACTS}`))![1]) > 5 * MINUTES;
     await until("web2 has had no user for five minutes", isIdle, 6 * MINUTES);
     await expectRefusal(ROLL, "none for five minutes");
     await expectUnnoticed(DEPLOY, /^exit 0.*web1: .*stays ready/s);

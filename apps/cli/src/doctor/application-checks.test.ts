@@ -64,6 +64,11 @@ test.each([
     { facts: [{ ...SLOW, fastestCheckMs: 2_000 }] },
     /^warning .*every 10 s.*every 2 s\. Unless the slower one is a monitor, set noticeMs/,
   ],
+  [
+    "slow checks in a hasty unit",
+    { facts: [{ ...SLOW, isNoticeShort: true }] },
+    /more time to stop/,
+  ],
   ["slow checks with their notice", { facts: [{ ...SLOW, noticeMs: 32_000 }] }, /^$/],
 ])("doctor judges %s", (_, change, expected) => {
   const remarks = applicationChecks({ ...WELL, ...change }).filter(({ result }) => result !== "ok");

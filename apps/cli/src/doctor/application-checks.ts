@@ -23,7 +23,12 @@ const START_MS_MAX = 120_000;
 
 type Facts = Pick<
   TomcatFacts,
-  "catalinaBase" | "noticeMs" | "checkedAgoMs" | "checkIntervalMs" | "fastestCheckMs"
+  | "catalinaBase"
+  | "noticeMs"
+  | "checkedAgoMs"
+  | "checkIntervalMs"
+  | "fastestCheckMs"
+  | "isNoticeShort"
 > & {
   readonly name: string;
   readonly tomcat?: string;
@@ -128,7 +133,7 @@ function healthCheck(base: string, facts: readonly Facts[]): Check {
         ? "has had no health check since it started"
         : `gets no regular health checks; the last came ${duration(checkedAgoMs)} ago`;
     return warning(
-      `${tomcat} ${seen}. Unless its proxy knows all Tomcats, a restart fails requests. See docs/guides/TOMCAT-BY-HAND.md#6-configure-apache-and-the-load-balancer`,
+      `${tomcat} ${seen}. Users wait during a deploy, and a proxy on this machine must stop for a restart. See docs/guides/PROXIES.md#without-health-checks`,
     );
   }
   const seconds = Math.round(checkIntervalMs / 100) / 10;
@@ -136,10 +141,13 @@ function healthCheck(base: string, facts: readonly Facts[]): Check {
   const noticeMs = Math.max(...facts.map((each) => each.noticeMs ?? 0));
   if (checkIntervalMs * FAILURES <= noticeMs) return { result: "ok", text: `${pace}.` };
   const neededMs = (Math.round(seconds * FAILURES) + MARGIN_SECONDS) * 1_000;
-  const remedy = fastestCheckMs
+  const lead = fastestCheckMs
     ? `Another address asks every ${duration(fastestCheckMs)}. Unless the slower one is a monitor, set`
     : "Set";
+  const remedy = facts.some((each) => each.isNoticeShort)
+    ? "Give its unit more time to stop, or check more often"
+    : `${lead} noticeMs="${neededMs}"`;
   return warning(
-    `${pace}, but waits only ${duration(noticeMs)} for them before a stop. ${remedy} noticeMs="${neededMs}". See docs/guides/PROXIES.md#slow-health-checks`,
+    `${pace}, but waits only ${duration(noticeMs)} for them before a stop. ${remedy}. See docs/guides/PROXIES.md#slow-health-checks`,
   );
 }

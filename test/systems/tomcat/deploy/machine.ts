@@ -74,7 +74,8 @@ export class Machine {
     for (const name of ["lib", "webapps"]) mkdirSync(join(this.base, name));
     const jar = `session-mesh-tomcat${release === "9" ? 9 : 10}.jar`;
     copyFileSync(join(ROOT, "packages/tomcat/dist/jars", jar), join(this.base, "lib", jar));
-    for (const each of [...jarsOf(release), JSP_COMPILER]) copyFileSync(each, join(this.base, "lib", basename(each)));
+    for (const each of [...jarsOf(release), JSP_COMPILER])
+      copyFileSync(each, join(this.base, "lib", basename(each)));
     copyFileSync(war, this.war);
     this.handOver(".");
     const log = openSync(join(this.base, "logs/catalina.out"), "a");

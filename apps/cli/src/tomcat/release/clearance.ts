@@ -108,9 +108,7 @@ function explain(obstacle: Obstacle, { others }: Situation): string[] {
     return others.flatMap(whyNotServing);
   const text = textOf(obstacle).replace(/^./, (first) => first.toUpperCase());
   return [
-    ["drained", "idle", "slow"].includes(obstacle.kind)
-      ? `${text} To go on, pass --alone.`
-      : text,
+    ["drained", "idle", "slow"].includes(obstacle.kind) ? `${text} To go on, pass --alone.` : text,
   ];
 }
 

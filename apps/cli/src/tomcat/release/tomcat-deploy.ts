@@ -212,7 +212,9 @@ async function requireClearance(
   const look = async (): Promise<Situation | undefined> => {
     const cluster = await askClusterState(app);
     const canWorkInPlace = !flags.restart;
-    return cluster && { ...situationOf(cluster.state, cluster.place), holdsRequests, canWorkInPlace };
+    return (
+      cluster && { ...situationOf(cluster.state, cluster.place), holdsRequests, canWorkInPlace }
+    );
   };
   const seconds = flags.wait ?? WAIT_SECONDS;
   const isFree = await mayTakeOut(look, { seconds, signal, isForced: flags.force === true });
