@@ -7,6 +7,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { ERRORS, type ErrorId } from "../apps/cli/src/errors.js";
+import { LIVE_ERRORS } from "../apps/cli/src/errors/live.js";
 import { MACHINE_ERRORS } from "../apps/cli/src/errors/machine.js";
 import { RELEASE_ERRORS } from "../apps/cli/src/errors/release.js";
 import { SITE_ERRORS } from "../apps/cli/src/errors/site.js";
@@ -71,6 +72,7 @@ export function errorTables(): Regions {
     "Setting a machine up": tableOf(
       entries(MACHINE_ERRORS),
       entries(TOMCAT_ERRORS),
+      entries(LIVE_ERRORS),
       entries(RELEASE_ERRORS).filter((message) => !isOfSite(message)),
     ),
     "The command": tableOf(

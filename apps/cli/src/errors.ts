@@ -1,6 +1,7 @@
 /** The command's error messages, with a file for each area. `npm run manual` lists them in the manual. */
 import { ConfigError, SERVER_ERRORS } from "@session-mesh/sidecar";
 import { messageOf, type MessageValues } from "session-mesh/internal";
+import { LIVE_ERRORS } from "./errors/live.js";
 import { MACHINE_ERRORS } from "./errors/machine.js";
 import { RELEASE_ERRORS } from "./errors/release.js";
 import { SITE_ERRORS } from "./errors/site.js";
@@ -8,6 +9,7 @@ import { TOMCAT_ERRORS } from "./errors/tomcat.js";
 import { TRANSFER_ERRORS } from "./errors/transfer.js";
 
 type Catalog = typeof SERVER_ERRORS &
+  typeof LIVE_ERRORS &
   typeof MACHINE_ERRORS &
   typeof RELEASE_ERRORS &
   typeof SITE_ERRORS &
@@ -17,6 +19,7 @@ type Catalog = typeof SERVER_ERRORS &
 /** Every error of the binary: the command's, the server's and the library's. */
 export const ERRORS: Catalog = {
   ...SERVER_ERRORS,
+  ...LIVE_ERRORS,
   ...MACHINE_ERRORS,
   ...RELEASE_ERRORS,
   ...SITE_ERRORS,

@@ -1,45 +1,29 @@
 /**
- * `tomcat install` and `tomcat uninstall`. A running Tomcat redeploys every application when the
- * global `context.xml` changes, and loads jars only at its start, so it is changed only while stopped.
+ * `tomcat install` and `tomcat uninstall`, which change a Tomcat while it is stopped. It loads jars,
+ * and takes its Managers from `context.xml`, only at a start.
  */
-import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { basename, join } from "node:path";
-import type { RedisConfig } from "@session-mesh/sidecar";
-import { placeJars, type TomcatRelease, TOMCATS } from "@session-mesh/tomcat";
-import { accessOf, Changes, hasContent, say } from "../../host/changes.js";
+import { realpathSync } from "node:fs";
+import { join } from "node:path";
+import { Changes, say } from "../../host/changes.js";
 import { catchInterrupts } from "../../host/interrupts.js";
-import { CONFIG_FILE, TOMCAT_KEY_FILE } from "../../host/layout.js";
 import { readMachineConfig } from "../../machine/machine.js";
 import { setupError } from "../../host/setup-error.js";
 import { query, requireRoot } from "../../host/system.js";
-import {
-  isMeshManager,
-  managerLine,
-  managersOf,
-  withManager,
-  withoutManager,
-} from "../local/context-xml.js";
+import { isMeshManager, managersOf } from "../local/context-xml.js";
 import { accessForTomcat, findBase, findVersion } from "../local/find.js";
 import { warnBeforeStop } from "./countdown.js";
-import { forgetInstance, recordInstance } from "./instance-records.js";
-import { hasOwnKeys, KeyCopy, type KeyFile, keyFileOfTomcat } from "./key-copy.js";
-import { resolveRootLinks } from "../local/links.js";
-import { orderWarnings, removeOrder, writeOrder } from "./order.js";
+import { forgetChange } from "./instance-records.js";
+import type { KeyFile } from "./key-copy.js";
+import { orderWarnings } from "./order.js";
 import { findOverrides, type Override } from "../local/overrides.js";
+import { filesOf, type InstallPlan, planInstall, planRemoval, readServer } from "./plans.js";
 import { runningTomcats, stopTomcat, type TomcatProcess } from "../local/processes.js";
 import { adviceFor } from "./review.js";
 import { isSameFile, SECRET_PATHS } from "./secret-paths.js";
-import {
-  hasMeshValve,
-  hasRoute,
-  withLateBinding,
-  withMeshSignOn,
-  withoutLateBinding,
-  withoutMeshSignOn,
-} from "../local/server-xml.js";
 import { localSignOns, signOnWarnings } from "./sign-on.js";
 import { findUnit } from "../local/units.js";
+
+export { placeOf, readJar } from "./plans.js";
 
 interface InstallFlags {
   readonly restart?: boolean;
@@ -76,8 +60,6 @@ export interface StopContext {
 /** Is given the function that stops Tomcat, and calls it unless it refuses. */
 type AroundStop = (stop: () => Promise<() => void>, signal: AbortSignal) => Promise<() => void>;
 
-const EMPTY_CONTEXT = '<?xml version="1.0" encoding="UTF-8"?>\n<Context>\n</Context>\n';
-
 const ADVICE: Readonly<Record<Override["kind"], string>> = {
   manager: "has a <Manager> of its own, so its sessions are not shared. Remove it to share them.",
   "mesh-manager":
@@ -94,23 +76,6 @@ const FAREWELL = [
   "Users will log in again, and the balancer must keep each on one Tomcat. See docs/guides/TOMCAT-BY-HAND.md#remove-session-mesh",
 ];
 
-/** Throws if a link that does not belong to root leads to any of them. */
-function filesOf(base: string) {
-  const context = join(base, "conf/context.xml");
-  const files = {
-    context: resolveRootLinks(context),
-    server: resolveRootLinks(join(base, "conf/server.xml")),
-    backup: `${context}.before-session-mesh`,
-    key: keyFileOfTomcat(base),
-    password: join(base, SECRET_PATHS.passwordFile),
-    jar: (release: TomcatRelease): string => join(base, `lib/session-mesh-tomcat${release}.jar`),
-  };
-  for (const file of [files.backup, files.key, files.password, ...TOMCATS.map(files.jar)]) {
-    resolveRootLinks(file);
-  }
-  return files;
-}
-
 function readerOf({ mode, uid, gid }: ReturnType<typeof accessForTomcat>): string {
   return mode === 0o400 ? `user ${nameOf("passwd", uid)}` : `group ${nameOf("group", gid)}`;
 }
@@ -123,68 +88,40 @@ export async function installTomcat(
   requireRoot("tomcat install");
   const { redis } = readMachineConfig();
   const base = findBase(directory);
-  const { version, release } = findVersion(base);
   const secret = accessForTomcat(base, flags.user);
-  say(`Tomcat ${version} in ${base}, ${readerOf(secret)}`);
+  say(`Tomcat ${findVersion(base).version} in ${base}, ${readerOf(secret)}`);
 
-  const files = filesOf(base);
-  const passwordFile =
-    redis.password === undefined ? {} : { passwordFile: SECRET_PATHS.passwordFile };
-  const wanted = { ...placeOf(redis), allow: "*", keyFile: SECRET_PATHS.keyFile, ...passwordFile };
-  const hasContext = existsSync(files.context);
-  const before = hasContext ? readFileSync(files.context, "latin1") : EMPTY_CONTEXT;
-  const server = readServer(files.server);
-  const { replaceable, obstacle } = localSignOns(base, server, files.server);
-  const hasSignOn = replaceable.length > 0;
-  const bound = withLateBinding(withMeshSignOn(server, replaceable), files.server);
-  const route = hasRoute(server, files.server) && { rebindRoute: "true" };
-  const manager = managerLine({ ...wanted, sealed: "true", ...route });
-  const after = withManager(before, files.context, manager);
-  const unit = findUnit(base);
-  const jar = readJar(basename(files.jar(release)));
-  const key = new KeyCopy(files.key);
-  const password = redis.password === undefined ? undefined : `${redis.password}\n`;
-  if (after !== before && obstacle) throw setupError("SM_SETUP_SIGN_ON", obstacle);
-  if (after !== before) await flags.beforeFirst?.(base, key.used);
+  const plan = planInstall(base, redis, secret);
+  const { isFirst, jar, hasSignOn } = plan;
+  if (isFirst) await flags.beforeFirst?.(base, plan.key.used);
 
-  const kept = after === before ? undefined : flags.kept;
+  const kept = isFirst ? flags.kept : undefined;
   const beforeStop = async (): Promise<void> => flags.beforeStop?.(base);
   const around: AroundStop = async (stop, signal) => {
     if (kept) return kept.saveAt(stop, { base, jar, signal, hasSignOn, beforeStop });
-    if (after !== before) await warnBeforeStop(LOGOUT_WARNING, signal);
+    if (isFirst) await warnBeforeStop(LOGOUT_WARNING, signal);
     return stop();
   };
 
   const changes = new Changes();
   const edit = (): void => {
-    const open = { uid: 0, gid: 0, mode: 0o644 };
-    changes.folder(join(base, "lib"), { ...open, mode: 0o755 });
-    changes.write(files.jar(release), jar, open);
-    for (const other of TOMCATS) if (other !== release) changes.remove(files.jar(other));
-    key.write(changes, secret);
-    if (password) changes.write(files.password, password, secret);
-    if (unit) writeOrder(unit, changes);
-    rewrite(files.server, server, bound.text, changes);
-    for (const port of bound.ports) say(`  The Connector on ${port} now has bindOnInit="false".`);
-    if (hasSignOn) say("  The SingleSignOn valve is now MeshSingleSignOn.");
-    recordInstance(base, flags.shareLogins);
-    if (after === before) return;
-    const access = hasContext ? accessOf(files.context) : open;
-    if (hasContext) changes.write(files.backup, Buffer.from(before, "latin1"), access);
-    changes.write(files.context, Buffer.from(after, "latin1"), access);
+    plan.writeJar(changes);
+    plan.writeSecrets(changes);
+    plan.writeSettings(changes, flags.shareLogins);
+    forgetChange(base);
     kept?.watch();
   };
-  const isLoaded =
-    key.isUpToDate() &&
-    hasContent(files.jar(release), jar) &&
-    (!password || hasContent(files.password, password));
-  if (after === before && bound.text === server && isLoaded) edit();
+  if (plan.isLoaded) edit();
   else await whileStopped(base, kept ? { restart: flags.restart === true } : flags, edit, around);
   changes.sayIfNone();
-
-  reviewManagers(base, before, files.context, wanted);
-  for (const line of [...key.warnings(), ...remainingAdvice(base, unit)]) say(line);
+  sayAdvice(base, plan);
   return base;
+}
+
+/** What is left for the administrator after an installation. */
+export function sayAdvice(base: string, plan: InstallPlan): void {
+  reviewManagers(base, plan.before, plan.files.context, plan.wanted);
+  for (const line of [...plan.key.warnings(), ...remainingAdvice(base, plan.unit)]) say(line);
 }
 
 /** Throws if the first `install` would refuse this Tomcat's files. It needs no sidecar. */
@@ -219,59 +156,21 @@ export async function uninstallTomcat(
 ): Promise<string> {
   requireRoot("tomcat uninstall");
   const base = findBase(directory);
-  const files = filesOf(base);
-  const before = existsSync(files.context) ? readFileSync(files.context, "latin1") : EMPTY_CONTEXT;
-  const backup = existsSync(files.backup) ? readFileSync(files.backup, "latin1") : undefined;
-  const after = isAsInstalled(before, backup, files.context)
-    ? backup
-    : withoutManager(before, files.context);
-  const server = readServer(files.server);
-  // Tomcat would not start without the classes that these name.
-  const users = findOverrides(base)
-    .filter(({ kind }) => kind === "mesh-manager")
-    .map(({ file }) => `${file} has a MeshManager of its own`);
-  const restored = withoutLateBinding(withoutMeshSignOn(server));
-  if (hasMeshValve(restored, files.server))
-    users.push(`${files.server} has a valve of session-mesh`);
-  // The next `install` would hand out the retired key.
-  const keepsKey = existsSync(TOMCAT_KEY_FILE) && hasOwnKeys(files.key);
-  const secrets = keepsKey ? [files.password] : [files.key, files.password];
-  const added = users.length > 0 ? [] : [...TOMCATS.map(files.jar), ...secrets];
-  const unbound = users.length > 0 ? server : restored;
-  const unit = users.length > 0 ? undefined : findUnit(base);
-
+  const plan = planRemoval(base);
   const changes = new Changes();
   const edit = (): void => {
-    rewrite(files.context, before, after, changes);
-    rewrite(files.server, server, unbound, changes);
-    for (const file of added) changes.remove(file);
-    if (after === backup) changes.remove(files.backup);
-    forgetInstance(base);
+    plan.restoreSettings(changes);
+    plan.removeFiles(changes);
   };
-  if (after !== before) await flags.beforeRemoval?.(base);
-  if (after !== before || unbound !== server || added.some(existsSync)) {
+  if (plan.hasManager) await flags.beforeRemoval?.(base);
+  if (plan.hasWork) {
     for (const line of FAREWELL) say(line);
     await whileStopped(base, flags, edit);
   }
-  if (unit) removeOrder(unit, changes);
+  plan.finish(changes);
   changes.sayIfNone();
-  for (const user of users) say(`${user}, so the jar and the keys stay.`);
-  if (keepsKey) say(`${files.key} stays, because its keys differ from ${TOMCAT_KEY_FILE}.`);
+  for (const line of plan.notes) say(line);
   return base;
-}
-
-const readServer = (file: string): string =>
-  existsSync(file) ? readFileSync(file, "latin1") : "<Server/>";
-
-function rewrite(file: string, before: string, after: string, changes: Changes): void {
-  if (after !== before) changes.write(file, Buffer.from(after, "latin1"), accessOf(file));
-}
-
-/** Whether nothing but the Manager's line has changed since the backup. */
-function isAsInstalled(text: string, backup: string | undefined, file: string): backup is string {
-  const manager = managersOf(text, file).find(isMeshManager);
-  if (!manager || backup === undefined) return false;
-  return withManager(backup, file, text.slice(manager.start, manager.end)) === text;
 }
 
 const runningIn = (base: string): TomcatProcess[] =>
@@ -313,19 +212,6 @@ async function whileStopped(
   }
 }
 
-/** The attributes that lead to the sidecar, where they differ from the Manager's defaults. */
-export function placeOf({ listen, user }: RedisConfig): Record<string, string> {
-  const place = listen.find((each) => "port" in each);
-  if (!place || place.port === 0 || user !== "default") {
-    throw setupError("SM_SETUP_NO_REDIS_PORT", { file: CONFIG_FILE });
-  }
-  const isDefaultHost = ["127.0.0.1", "0.0.0.0", "::"].includes(place.host);
-  return {
-    ...(!isDefaultHost && { host: place.host }),
-    ...(place.port !== 6_379 && { port: String(place.port) }),
-  };
-}
-
 function reviewManagers(
   base: string,
   text: string,
@@ -346,16 +232,6 @@ function reviewManagers(
     .map(([name, value]) => `${name}="${value}"`);
   if (differing.length === 0) return;
   say(`The MeshManager in ${file} stays as it is. It needs ${differing.join(" ")}.`);
-}
-
-export function readJar(name: string): Buffer {
-  const folder = mkdtempSync(join(tmpdir(), "session-mesh-jars-"));
-  try {
-    placeJars(folder);
-    return readFileSync(join(folder, name));
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
 }
 
 function nameOf(database: "passwd" | "group", id: number): string {

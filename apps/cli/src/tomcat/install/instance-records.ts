@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { hasContent, writeWhole } from "../../host/changes.js";
-import { INSTANCES_FOLDER } from "../../host/layout.js";
+import { CHANGES_FOLDER, INSTANCES_FOLDER } from "../../host/layout.js";
 import { entriesOf } from "../local/overrides.js";
 import { digestOfLines } from "./key-copy.js";
 
@@ -27,3 +27,20 @@ export function recordInstance(base: string, isToldToShare = false): void {
 }
 
 export const forgetInstance = (base: string): void => rmSync(fileOf(base), { force: true });
+
+/** The change of a running Tomcat's Managers, from its first effect until it is complete. */
+type Change = "connecting" | "leaving";
+
+const changeFileOf = (base: string): string => join(CHANGES_FOLDER, digestOfLines([base]));
+
+export function changeOf(base: string): Change | undefined {
+  const [change] = linesIn(changeFileOf(base));
+  return change === "connecting" || change === "leaving" ? change : undefined;
+}
+
+export function recordChange(base: string, change: Change): void {
+  mkdirSync(CHANGES_FOLDER, { recursive: true, mode: 0o700 });
+  writeWhole(changeFileOf(base), `${change}\n`, { uid: 0, gid: 0, mode: 0o600 });
+}
+
+export const forgetChange = (base: string): void => rmSync(changeFileOf(base), { force: true });

@@ -13,7 +13,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { strToU8, unzipSync, zipSync } from "fflate";
 import { asUser } from "../local/rights.js";
-import { processesOf, type RunningTomcat } from "../local/running-tomcat.js";
+import { OPTION_VARIABLES, processesOf, type RunningTomcat } from "../local/running-tomcat.js";
 
 const AGENT = "sessionmesh.tomcat.internal.release.KeeperAgent";
 const POLL_MS = 100;
@@ -46,6 +46,10 @@ export async function loadAgent(
 ): Promise<string | undefined> {
   const pid = processesOf(base).find(({ uid }) => uid === launch.uid)?.pid;
   if (pid === undefined) return "Tomcat has ended";
+  const options = [...OPTION_VARIABLES.map((name) => launch.env[name]), ...launch.words].join(" ");
+  // Such a JVM would answer the signal with a thread dump in its log.
+  const [, sign] = [...options.matchAll(/-XX:([+-])DisableAttachMechanism\b/g)].at(-1) ?? [];
+  if (sign === "+") return "Java accepts no agent";
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
   const [, ownPid = pid] = /^NSpid:.*\s(\d+)$/m.exec(status) ?? [];
   const [, caught = "0"] = /^SigCgt:\s*(\w+)/m.exec(status) ?? [];

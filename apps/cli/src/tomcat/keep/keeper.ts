@@ -68,11 +68,15 @@ export interface ListedApplication {
   readonly isVolatile: boolean;
 }
 
+/** The JVM forbids agents, or has not answered. */
+export class NoAgent extends Error {}
+
 /** One such application, from its deploy to its removal. */
 export class Keeper {
   readonly #app: Application;
   /** Without a Host that would deploy it, it is loaded as a Java agent. */
   readonly #isAgent: boolean;
+  readonly #mustAttach: boolean;
   /** Hosts that share its appBase deploy it too. */
   readonly #workDirs: readonly string[];
   readonly #token = randomBytes(16).toString("hex");
@@ -88,7 +92,10 @@ export class Keeper {
   constructor(
     tomcat: RunningTomcat,
     refusal: (reason: string) => Error,
-    { mayAttach = false }: { mayAttach?: boolean } = {},
+    {
+      mustAttach = false,
+      mayAttach = mustAttach,
+    }: { mustAttach?: boolean; mayAttach?: boolean } = {},
   ) {
     this.#refusal = refusal;
     // A new name each time, because Tomcat may not yet have noticed that the last one is gone.
@@ -97,7 +104,8 @@ export class Keeper {
     const app = watched ?? (mayAttach ? places[0] : undefined);
     if (!app) throw this.#refusal("no Host of this Tomcat has autoDeploy and an appBase");
     this.#app = app;
-    this.#isAgent = !watched;
+    this.#isAgent = mustAttach || !watched;
+    this.#mustAttach = mustAttach;
     this.#workDirs = places.map(({ workDir }) => dirname(workDir));
   }
 
@@ -144,6 +152,19 @@ export class Keeper {
     return this.#lines().map(fieldsOf);
   }
 
+  /** Sends a line that has no answer. */
+  tell(...fields: readonly string[]): void {
+    this.#socket?.write(`${fields.join("\t")}\n`);
+  }
+
+  /** Sends a line, and returns the fields of each line of the answer, which ends with `last`. */
+  async ask(fields: readonly string[], last: string, seconds: number): Promise<string[][]> {
+    this.#forgetLines();
+    this.tell(...fields);
+    await this.#until(last, seconds * 1_000, `Tomcat has not answered within ${seconds} s`);
+    return this.#lines().slice(0, -1).map(fieldsOf);
+  }
+
   /** Whether they have stopped in time. There is no way back from here. */
   stopApplications(seconds: number): Promise<boolean> {
     this.#socket?.write("stop\n");
@@ -188,22 +209,24 @@ export class Keeper {
     signal: AbortSignal,
   ): Promise<void> {
     const { tomcat, workDir } = this.#app;
-    const files = {
-      "agent.jar": agentJarOf(jar),
-      "keeper.jar": jar,
-      "keeper.properties": properties,
-    };
+    const files = { "keeper.jar": jar, "keeper.properties": properties };
+    // It stays on Java's class path, so it must outlast the keeper. Tomcat deletes it at its exit.
+    const agent = join(dirname(workDir), "session-mesh-agent.jar");
     let obstacle: string | undefined;
     try {
       asUser(tomcat.launch, () => {
         mkdirSync(workDir, { recursive: true, mode: 0o700 });
         for (const [name, data] of Object.entries(files)) writeFileSync(join(workDir, name), data);
+        writeFileSync(join(workDir, "agent.jar"), agentJarOf(jar));
+        renameSync(join(workDir, "agent.jar"), agent);
       });
-      obstacle = await loadAgent(tomcat, join(workDir, "agent.jar"), workDir, seconds, signal);
+      obstacle = await loadAgent(tomcat, agent, workDir, seconds, signal);
     } catch (error) {
       obstacle = (error as Error).message;
     }
     if (signal.aborted) throw this.#refusal(INTERRUPTED);
+    if (obstacle) asUser(tomcat.launch, () => existsSync(agent) && rmSync(agent));
+    if (obstacle && this.#mustAttach) throw new NoAgent(obstacle);
     if (obstacle) throw this.#refusal(`no Host has autoDeploy, and ${obstacle}`);
   }
 

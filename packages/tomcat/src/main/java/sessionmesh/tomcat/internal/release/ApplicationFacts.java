@@ -47,7 +47,8 @@ final class ApplicationFacts {
     if (loadedFiles != null && loadedFiles.war != null)
       Collections.addAll(facts, "war", loadedFiles.war);
     if (loadedFiles != null) Collections.addAll(facts, "checksum", loadedFiles.checksum);
-    if (lastStart != null) Collections.addAll(facts, "startMs", lastStart.startDurationMs);
+    if (lastStart != null && lastStart.startDurationMs != StartResultListener.UNKNOWN_MS)
+      Collections.addAll(facts, "startMs", lastStart.startDurationMs);
     if (lastStart != null) facts.addAll(lastStart.answers.facts());
     for (Connector each : ((Engine) host.getParent()).getService().findConnectors()) {
       String url = urlOf(each);

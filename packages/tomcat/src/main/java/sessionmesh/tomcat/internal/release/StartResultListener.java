@@ -17,6 +17,9 @@ import org.apache.catalina.LifecycleListener;
  * <p>Only lifecycle events write the fields, which are volatile for the threads that read them.
  */
 public final class StartResultListener implements LifecycleListener {
+  /** The duration of a start that was over before our Manager came. */
+  static final long UNKNOWN_MS = -1;
+
   /** A random number that identifies the last start. */
   private volatile int startId = ThreadLocalRandom.current().nextInt();
 
