@@ -6,7 +6,7 @@ import { setupError } from "../../host/setup-error.js";
 import { hasLocalSignOn } from "../install/install.js";
 import { STANDARD_MANAGER } from "../keep/keep-sessions.js";
 import { MESH_MANAGER } from "../keep/keeper.js";
-import { resultOf, type Surveyed } from "../keep/survey-report.js";
+import { resultOf, sharedValueWarnings, type Surveyed } from "../keep/survey-report.js";
 import { expand, realOf, type RunningTomcat } from "../local/running-tomcat.js";
 import { type Agent, obstaclesOf, withAgent } from "./agent.js";
 
@@ -69,10 +69,10 @@ export async function inspectWith(agent: Agent, tomcat: RunningTomcat): Promise<
     sessions: plain.reduce((sum, { sessions }) => sum + sessions, 0),
     hasUsers: plain.some(({ hasValues }) => hasValues),
     running: agent.running.map(({ name }) => name),
-    warnings: unshareableIn(surveys, ["lost", "login"]).map(
+    warnings: [...surveys.flatMap(sharedValueWarnings), ...unshareableIn(surveys, ["lost", "login"]).map(
       ({ name, values }) =>
         `${name} cannot share ${values}. Users keep that for now, and lose it at a deploy or a failover. \`session-mesh tomcat check\` says why, until this Tomcat is connected.`,
-    ),
+    )],
     heap: { needBytes, freeBytes: Number(freeBytes) },
   };
 }

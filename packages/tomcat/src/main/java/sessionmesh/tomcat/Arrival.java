@@ -21,6 +21,9 @@ final class Arrival {
   private final MeshManager mesh;
   private final Manager old;
 
+  /** Whether running requests have passed none of our valves. */
+  final boolean hasNewValves;
+
   /** A reload replaces it. */
   private final ClassLoader loader;
 
@@ -28,6 +31,7 @@ final class Arrival {
     this.context = context;
     this.mesh = mesh;
     old = context.getManager();
+    hasNewValves = !hasValve(context);
     loader = context.getLoader().getClassLoader();
   }
 
@@ -66,9 +70,12 @@ final class Arrival {
     return context.getManager() != null && context.getManager().getClass() == StandardManager.class;
   }
 
+  private static boolean hasValve(Context context) {
+    return Arrays.stream(context.getPipeline().getValves()).anyMatch(MeshValve.class::isInstance);
+  }
+
   private static void addValve(Context context) throws LifecycleException {
-    if (Arrays.stream(context.getPipeline().getValves()).noneMatch(MeshValve.class::isInstance))
-      RunningTomcat.addFirst(context, new MeshValve());
+    if (!hasValve(context)) RunningTomcat.addFirst(context, new MeshValve());
   }
 
   /** Switches to our Manager, unless the application has stopped or was reloaded meanwhile. */

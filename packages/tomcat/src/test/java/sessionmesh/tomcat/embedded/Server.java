@@ -30,6 +30,8 @@ import org.apache.catalina.Context;
 import org.apache.catalina.Lifecycle;
 import org.apache.catalina.LifecycleException;
 import org.apache.catalina.Wrapper;
+import org.apache.catalina.Manager;
+import org.apache.catalina.session.StandardManager;
 import org.apache.catalina.authenticator.FormAuthenticator;
 import org.apache.catalina.connector.Connector;
 import org.apache.catalina.core.StandardContext;
@@ -111,6 +113,17 @@ public final class Server {
    * ##VERSION.
    */
   StandardContext application(String name) {
+    MeshManager manager = new MeshManager();
+    options.accept(manager);
+    return application(name, manager);
+  }
+
+  /** Adds the same application with Tomcat's own Manager. */
+  StandardContext addPlain(String name) {
+    return add(application(name, new StandardManager()));
+  }
+
+  private StandardContext application(String name, Manager manager) {
     StandardContext context = new StandardContext();
     String[] parts = name.split("##");
     context.setName(name);
@@ -128,8 +141,6 @@ public final class Server {
         event -> {
           if (Lifecycle.BEFORE_START_EVENT.equals(event.getType())) setUp(context);
         });
-    MeshManager manager = new MeshManager();
-    options.accept(manager);
     context.setManager(manager);
     context.getPipeline().addValve(new FormAuthenticator());
     return context;

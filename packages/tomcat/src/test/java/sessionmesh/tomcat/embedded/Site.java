@@ -1,5 +1,6 @@
 package sessionmesh.tomcat.embedded;
 
+import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import java.util.function.Consumer;
 import sessionmesh.kit.Browser;
@@ -49,6 +50,13 @@ public final class Site {
       manager.setReconnectMs(0);
       manager.setOnError(onError);
     };
+  }
+
+  /** The text of a context.xml whose Manager joins this site, with further attributes. */
+  public byte[] contextXml(int port, String attributes) {
+    return ("<Context><Manager className='%s' port='%d' keyPrefix='%s' allow='%s' timeoutMs='%d' noticeMs='0' %s/></Context>")
+        .formatted(MeshManager.class.getName(), port, keyPrefix, Site.class.getPackageName(), Patience.MS, attributes)
+        .getBytes(StandardCharsets.UTF_8);
   }
 
   /** The sidecar's key of a user's session in the root application. */

@@ -182,7 +182,8 @@ public final class SessionMover {
         pauseMs = round(workers, elapsedMs < sparingMs) ? 0 : PAUSE_MS;
         if (waiting.isEmpty() && recentlyMoved.isEmpty() && strayIds.isEmpty()) return;
       }
-      while (round(workers, false)) continue;
+      boolean hasMoved = true;
+      while (hasMoved) hasMoved = round(workers, false);
     } catch (InterruptedException error) {
       Thread.currentThread().interrupt();
     } finally {

@@ -161,6 +161,8 @@ public final class SessionTaker {
           continue;
         each.getValue().transfer.catchUp();
         client.destroy(each.getKey(), false);
+        // Otherwise a Tomcat that has only preloaded it would tell its listeners of an end.
+        repository.services.endClaims.onHeard(each.getKey());
         taken.remove(each.getKey());
       }
     } catch (RuntimeException error) {

@@ -3,6 +3,7 @@ package sessionmesh.tomcat.internal.session;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.catalina.session.StandardSession;
 import sessionmesh.tomcat.internal.live.PrivateField;
 import sessionmesh.tomcat.internal.request.Exchange;
@@ -58,7 +59,7 @@ final class WaitingSession {
     if (sparesBusy && isBusy()) return false;
     isMoving = true;
     moveBeganNanos = System.nanoTime();
-    while (isBusy() && !requests.isEmpty() && pauseWithin(LAST_REQUESTS_MS)) continue;
+    waitWhile(() -> isBusy() && !requests.isEmpty(), LAST_REQUESTS_MS);
     return true;
   }
 
@@ -68,18 +69,16 @@ final class WaitingSession {
   }
 
   synchronized void awaitMove() {
-    while (isMoving && pauseWithin(MOVE_WAIT_MS)) continue;
+    waitWhile(() -> isMoving, MOVE_WAIT_MS);
   }
 
-  /** Returns false once the move has lasted this long. */
-  private boolean pauseWithin(long ms) {
-    if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - moveBeganNanos) >= ms) return false;
+  /** Gives up once the move has lasted this long. */
+  private void waitWhile(BooleanSupplier condition, long msMax) {
     try {
-      wait(POLL_MS);
-      return true;
+      while (condition.getAsBoolean()
+          && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - moveBeganNanos) < msMax) wait(POLL_MS);
     } catch (InterruptedException error) {
       Thread.currentThread().interrupt();
-      return false;
     }
   }
 }

@@ -16,6 +16,8 @@ import java.util.stream.Stream;
  *   2:set.x      its servlet does one thing (see Shop), until 2:end
  *   2:drop       the browser will ignore its response, as after a second click
  *   A:watch      a round of A's watcher. A:reload reloads the application, A:restart the sidecar
+ *   A:connect    a plain A gets our Manager. A:move is a round of its mover, and A:force one that
+ *                does not spare the sessions of running requests
  * </pre>
  */
 record History(List<Step> steps) {
@@ -121,6 +123,31 @@ record History(List<Step> steps) {
       String tomcat = random.nextBoolean() ? own : oneOf("A B", random);
       steps.add(at, new Step(actor, tomcat + "/~" + write));
     }
+    return new History(steps);
+  }
+
+  /** The same history, on a Tomcat A that begins plain. Requests reach B only after the move. */
+  static History drawWithConnect(long seed) {
+    SplittableRandom random = new SplittableRandom(~seed);
+    List<Step> drawn = draw(seed).steps;
+    int first = parse("").steps.size();
+    int connectAt = random.nextInt(first, drawn.size());
+    List<Step> steps = new ArrayList<>();
+    int openCount = 0;
+    boolean hasMoved = false;
+    for (int at = 0; at < drawn.size(); at++) {
+      Step step = drawn.get(at);
+      if (at == connectAt) steps.add(new Step("A", "connect"));
+      if (at >= connectAt && !hasMoved && random.nextInt(3) == 0) {
+        steps.add(new Step("A", random.nextInt(3) == 0 ? "force" : "move"));
+        hasMoved = openCount == 0;
+      }
+      if (step.sends()) openCount++;
+      if ("end".equals(step.action)) openCount--;
+      if (hasMoved) steps.add(step);
+      else if (step.isOfRequest()) steps.add(new Step(step.actor, step.action.replace("B/", "A/")));
+    }
+    steps.add(new Step("A", "move"));
     return new History(steps);
   }
 

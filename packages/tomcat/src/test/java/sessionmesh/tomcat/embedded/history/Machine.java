@@ -3,6 +3,10 @@ package sessionmesh.tomcat.embedded.history;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Map;
+import java.util.List;
+import java.nio.charset.StandardCharsets;
+import sessionmesh.tomcat.LiveSwitch;
+import sessionmesh.tomcat.MeshManager;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,6 +46,9 @@ final class Machine {
   private final Server server;
   private final StandardContext context;
   private Sidecar sidecar;
+
+  /** The context.xml for the step "connect". */
+  private byte[] xml;
 
   /** Without a sidecar, it has Tomcat's own Manager. `route` may be null. */
   Machine(Server server, Sidecar sidecar, Link link, String route) throws Exception {
@@ -110,12 +117,40 @@ final class Machine {
   /** Users must not notice any of these, so the plain Tomcat leaves them out. */
   void chore(String name) throws Exception {
     if (isPlain()) return;
+    if ("connect".equals(name)) connect();
+    if (!(context.getManager() instanceof MeshManager)) return;
+    if (name.matches("move|force")) move("move".equals(name));
     if ("watch".equals(name)) call(part("watcher"), "round");
     if ("restart".equals(name)) sidecar = sidecar.restart();
     if ("reload".equals(name)) {
       context.reload();
       stopWatcher();
     }
+  }
+
+  void connectsBy(byte[] text) {
+    xml = text.clone();
+  }
+
+  /** Gives it Tomcat's own Manager, until the step "connect". */
+  void disconnect() throws Exception {
+    LiveSwitch.disconnect(List.of(context), "<Context/>".getBytes(StandardCharsets.UTF_8));
+    LiveSwitch.finish(List.of(context));
+  }
+
+  private void connect() throws Exception {
+    LiveSwitch.connect(() -> List.of(context), xml, () -> true);
+    stopThreadOf("mover");
+    stopWatcher();
+  }
+
+  /** One round of the mover. */
+  private void move(boolean sparesBusy) throws ReflectiveOperationException {
+    Object mover = part("mover");
+    if (mover == null) return;
+    Method round = mover.getClass().getDeclaredMethod("round", ExecutorService.class, boolean.class);
+    round.setAccessible(true);
+    round.invoke(mover, THREADS, sparesBusy);
   }
 
   /** What is left after all sessions have ended; null if nothing is. */
@@ -147,8 +182,11 @@ final class Machine {
   }
 
   private void stopWatcher() throws Exception {
-    if (isPlain()) return;
-    Thread thread = (Thread) part("watcher", "thread");
+    if (!isPlain()) stopThreadOf("watcher");
+  }
+
+  private void stopThreadOf(String name) throws Exception {
+    Thread thread = (Thread) part(name, "thread");
     thread.interrupt();
     thread.join();
   }
