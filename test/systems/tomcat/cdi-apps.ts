@@ -23,7 +23,11 @@ export const WELD = {
 };
 
 /** Returns the application's folder. `extra` is a folder of further sources and pages. */
-export async function buildCdiApp(libraries: string[], listeners: string[], extra?: string): Promise<string> {
+export async function buildCdiApp(
+  libraries: string[],
+  listeners: string[],
+  extra?: string,
+): Promise<string> {
   const cwd = tempFolder();
   const dependencies = libraries.map((each) =>
     each.replace(
@@ -55,4 +59,3 @@ export async function buildCdiApp(libraries: string[], listeners: string[], extr
   execFileSync("javac", ["-proc:none", "-cp", path, "-d", "WEB-INF/classes", ...files], { cwd });
   return cwd;
 }
-

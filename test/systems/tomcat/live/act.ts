@@ -1,6 +1,10 @@
 /** Calls one function of apps/cli/src/tomcat/live on a test machine, as a step of a command does. */
 import { connectLive } from "../../../../apps/cli/src/tomcat/live/connect.js";
-import { disconnectLive, finishRemoval, removalObstacle } from "../../../../apps/cli/src/tomcat/live/disconnect.js";
+import {
+  disconnectLive,
+  finishRemoval,
+  removalObstacle,
+} from "../../../../apps/cli/src/tomcat/live/disconnect.js";
 import { heapProblem, inspectLive } from "../../../../apps/cli/src/tomcat/live/inspect.js";
 import { liveStateOf } from "../../../../apps/cli/src/tomcat/live/state.js";
 import { findRunningTomcat } from "../../../../apps/cli/src/tomcat/local/running-tomcat.js";

@@ -57,9 +57,9 @@ export class Host extends SystemdServer {
   unit = "";
 
   override async boot(): Promise<void> {
-    const mounts = `mkdir -p "$0/repo"; touch "$0/usr/bin/node"
-      mountpoint -q "$0/repo" || { mount --bind "$1" "$0/repo"; mount --bind "$2" "$0/usr/bin/node"; }`;
-    const words = ["sh", "-ec", mounts, this.rootPath, ROOT, process.execPath];
+    const mounts = `cd "$0"; mkdir -p repo opt/node; ln -sf /opt/node/bin/node usr/bin/node
+      mountpoint -q repo || { mount --bind "$1" repo; mount --bind "$2" opt/node; }`;
+    const words = ["sh", "-ec", mounts, this.rootPath, ROOT, dirname(dirname(process.execPath))];
     execFileSync("nsenter", ["--target", String(this.pid), "--mount", ...words]);
     await super.boot();
   }
@@ -85,7 +85,9 @@ export class Host extends SystemdServer {
   }
 
   log(): Promise<string> {
-    return this.run(`journalctl -o cat _SYSTEMD_INVOCATION_ID=$(systemctl show -P InvocationID ${this.unit})`);
+    return this.run(
+      `journalctl -o cat _SYSTEMD_INVOCATION_ID=$(systemctl show -P InvocationID ${this.unit})`,
+    );
   }
 
   async untilServing(path: string): Promise<void> {
@@ -106,12 +108,16 @@ export class Hosts {
   async open(): Promise<void> {
     this.#site = await openSite(2, (machine) => new Host(machine));
     const [one, two] = this.all as [Host, Host];
-    const lines = ["defaults\nmode tcp\ntimeout connect 30s\ntimeout client 10m\ntimeout server 10m"];
+    const lines = [
+      "defaults\nmode tcp\ntimeout connect 30s\ntimeout client 10m\ntimeout server 10m",
+    ];
     for (const host of this.all) {
       const port = await freePort();
       host.url = `http://127.0.0.1:${port}`;
       lines.push(`listen to${port}\nbind 127.0.0.1:${port}`);
-      lines.push(`server tomcat ${host.address}:8080 namespace ${this.#site.network.hub.namespace}`);
+      lines.push(
+        `server tomcat ${host.address}:8080 namespace ${this.#site.network.hub.namespace}`,
+      );
       await host.run("ln -s /repo/apps/cli/dist/main.js /usr/bin/session-mesh");
     }
     const file = join(this.#scratch.path, "entrance.cfg");
@@ -136,7 +142,9 @@ export class Hosts {
   /** Replaces the host's Tomcat, and starts it. The first of its applications must have a page. */
   async install(host: Host, installation: Installation): Promise<void> {
     const { version, java, flags = "", apps = [], others = {}, prepare = ":" } = installation;
-    [host.base, host.unit] = version ? ["/opt/tomcat", "tomcat"] : ["/var/lib/tomcat10", "tomcat10"];
+    [host.base, host.unit] = version
+      ? ["/opt/tomcat", "tomcat"]
+      : ["/var/lib/tomcat10", "tomcat10"];
     await host.run(RESET);
     const home = java ? `JAVA_HOME=${dirname(dirname(java))}` : "";
     host.write("/etc/default/tomcat10", `JAVA_OPTS="${QUICK} ${flags}"\n${home}\n`);
@@ -159,7 +167,11 @@ export class Hosts {
     // With this delay, Tomcat notices a changed file within a second.
     await host.run(`cd ${host.base}; sed -i 's/<Engine /&backgroundProcessorDelay="1" /' conf/server.xml
       ${prepare}; systemctl daemon-reload; systemctl enable --now ${host.unit}`);
-    await until("Tomcat has started", async () => /Server startup in/.test(await host.log()), START_MS);
+    await until(
+      "Tomcat has started",
+      async () => /Server startup in/.test(await host.log()),
+      START_MS,
+    );
   }
 
   /** The application `live` as a WAR. */
@@ -172,7 +184,10 @@ export class Hosts {
   async #archiveOf(version: string): Promise<string> {
     const cwd = this.#scratch.path;
     const copy = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy";
-    const what = [`-Dartifact=org.apache.tomcat:tomcat:${version}:tar.gz`, `-DoutputDirectory=${cwd}`];
+    const what = [
+      `-Dartifact=org.apache.tomcat:tomcat:${version}:tar.gz`,
+      `-DoutputDirectory=${cwd}`,
+    ];
     await oneAtATime("maven", () => execFileSync("mvn", ["-B", "-q", copy, ...what], { cwd }));
     return join(cwd, `tomcat-${version}.tar.gz`);
   }

@@ -79,7 +79,9 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
 
     expect(await one.act("inspect")).toMatch(/^exit 0\n\{"sessions".*cannot share connection/);
     expect(await one.files()).toBe(plainFiles);
-    expect(await one.act("connectLive")).toMatch(new RegExp(`^exit 0.*/${app}: moved (\\d+) of \\1 `, "s"));
+    expect(await one.act("connectLive")).toMatch(
+      new RegExp(`^exit 0.*/${app}: moved (\\d+) of \\1 `, "s"),
+    );
     expect(await one.get(`/${app}/manager`)).toBe("MeshManager");
     expect(await one.get(READY)).toBe("ready\n");
     expect(await hosts.status()).toMatch(new RegExp(`/${app} .*serving`));
@@ -151,7 +153,9 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
     const user = await logIn(one, "shop");
     const war = hosts.war();
     one.upload(war);
-    await one.run(`node /usr/bin/session-mesh tomcat deploy /tmp/${basename(war)} --app /shop --tomcat ${one.base}`);
+    await one.run(
+      `node /usr/bin/session-mesh tomcat deploy /tmp/${basename(war)} --app /shop --tomcat ${one.base}`,
+    );
     expect(await cart(user, one, "shop")).toBe("1");
     await one.reboot();
     await one.untilServing("/shop/");
@@ -182,12 +186,16 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
     const startOf = async (user: Browser) => (await post(user, `${one.url}/both/`)).split(" ")[0];
     const old = await logIn(one, "both");
     const first = await startOf(old);
-    await one.run(`cd ${one.base}/webapps; cp -a both##1 /var/lib/tomcat10/next; mv ../next both##2`);
+    await one.run(
+      `cd ${one.base}/webapps; cp -a both##1 /var/lib/tomcat10/next; mv ../next both##2`,
+    );
     await expect.poll(() => startOf(new Browser()), { timeout: MINUTES }).not.toBe(first);
     const young = await logIn(one, "both");
     const second = await startOf(young);
 
-    for (const [at, name] of (["connectLive", "disconnectLive", "finishRemoval"] as const).entries()) {
+    for (const [at, name] of (
+      ["connectLive", "disconnectLive", "finishRemoval"] as const
+    ).entries()) {
       expect(await one.act(name)).toMatch(/^exit 0/);
       await sleep(REDEPLOY_MS);
       expect([await startOf(old), await startOf(young)]).toEqual([first, second]);
@@ -207,11 +215,20 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
     let clicks = 0;
     const click = async (): Promise<void> => {
       const [, state = ""] = /ViewState[^>]* value="([^"]+)"/.exec(page) ?? [];
-      const body = new URLSearchParams({ form: "form", "form:go": "", "jakarta.faces.ViewState": state });
+      const body = new URLSearchParams({
+        form: "form",
+        "form:go": "",
+        "jakarta.faces.ViewState": state,
+      });
       page = (await visitor.get(`${one.url}/faces/form.xhtml`, { method: "POST", body })).text;
       expect(page).toContain(`clicks ${(clicks += 1)}`);
-      for (const [app, user] of [["beans", shopper], ["faces", visitor]] as const)
-        expect((await post(user, `${one.url}/${app}/cart?add=tea`)).match(/tea/g)).toHaveLength(clicks);
+      for (const [app, user] of [
+        ["beans", shopper],
+        ["faces", visitor],
+      ] as const)
+        expect((await post(user, `${one.url}/${app}/cart?add=tea`)).match(/tea/g)).toHaveLength(
+          clicks,
+        );
     };
     await click();
     for (const name of ["connectLive", "disconnectLive", "finishRemoval", "connectLive"] as const) {
@@ -231,11 +248,23 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
   test.for<[string, Installation]>([
     [
       "it has single sign-on",
-      { prepare: add('Valve className="org.apache.catalina.authenticator.SingleSignOn"', "server.xml", "Host") },
+      {
+        prepare: add(
+          'Valve className="org.apache.catalina.authenticator.SingleSignOn"',
+          "server.xml",
+          "Host",
+        ),
+      },
     ],
     [
       "/refused has the Manager org.apache.catalina.session.PersistentManager",
-      { prepare: add('Manager className="org.apache.catalina.session.PersistentManager"', "context.xml", "Context") },
+      {
+        prepare: add(
+          'Manager className="org.apache.catalina.session.PersistentManager"',
+          "context.xml",
+          "Context",
+        ),
+      },
     ],
     ["Java accepts no agent", { flags: "-XX:+DisableAttachMechanism" }],
     ["Java has not loaded the agent", { flags: "-XX:-EnableDynamicAgentLoading" }],
@@ -243,7 +272,9 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
     await hosts.install(one, { ...installation, apps: ["refused"] });
     const [plainFiles, user] = [await one.files(), await logIn(one, "refused")];
     expect(await one.act("inspect")).toContain(`"obstacle":"${reason}`);
-    expect(await one.act("connectLive")).toMatch(new RegExp(`^exit 1\n.*${reason}.*SM_LIVE_NEEDS_RESTART`));
+    expect(await one.act("connectLive")).toMatch(
+      new RegExp(`^exit 1\n.*${reason}.*SM_LIVE_NEEDS_RESTART`),
+    );
     expect(await one.files()).toBe(plainFiles);
     expect(await cart(user, one, "refused")).toBe("1");
     expect(await one.log()).not.toMatch(/thread dump/);

@@ -34,7 +34,9 @@ export class Users {
     await this.goOn();
     this.#isOver = true;
     await Promise.all(this.#loops);
-    process.stderr.write(`${this.#steps} steps. The longest took ${Math.round(this.longestMs)} ms\n`);
+    process.stderr.write(
+      `${this.#steps} steps. The longest took ${Math.round(this.longestMs)} ms\n`,
+    );
   }
 
   async #expect(wanted: string, what: string, answer: Promise<string>): Promise<void> {

@@ -69,10 +69,13 @@ export async function inspectWith(agent: Agent, tomcat: RunningTomcat): Promise<
     sessions: plain.reduce((sum, { sessions }) => sum + sessions, 0),
     hasUsers: plain.some(({ hasValues }) => hasValues),
     running: agent.running.map(({ name }) => name),
-    warnings: [...surveys.flatMap(sharedValueWarnings), ...unshareableIn(surveys, ["lost", "login"]).map(
-      ({ name, values }) =>
-        `${name} cannot share ${values}. Users keep that for now, and lose it at a deploy or a failover. \`session-mesh tomcat check\` says why, until this Tomcat is connected.`,
-    )],
+    warnings: [
+      ...surveys.flatMap(sharedValueWarnings),
+      ...unshareableIn(surveys, ["lost", "login"]).map(
+        ({ name, values }) =>
+          `${name} cannot share ${values}. Users keep that for now, and lose it at a deploy or a failover. \`session-mesh tomcat check\` says why, until this Tomcat is connected.`,
+      ),
+    ],
     heap: { needBytes, freeBytes: Number(freeBytes) },
   };
 }

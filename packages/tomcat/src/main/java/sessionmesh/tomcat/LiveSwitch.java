@@ -115,7 +115,8 @@ public final class LiveSwitch {
         Arrival arrival = Arrival.start(each, text);
         if (arrival != null) arrivals.add(arrival);
       }
-      if (arrivals.stream().anyMatch(each -> each.hasNewValves)) Uninterruptibly.sleep(VALVES_SETTLE_MS);
+      if (arrivals.stream().anyMatch(each -> each.hasNewValves))
+        Uninterruptibly.sleep(VALVES_SETTLE_MS);
       if (!isCommitted.call()) return false;
       while (!arrivals.isEmpty()) arrivals.remove(0).commit();
     } finally {

@@ -271,6 +271,7 @@ class LiveSwitchTest {
     other.set(ada, "cart", "tea");
     other.set(user, "cart", "jam");
     HttpSession kept = keptSessionOf(ada);
+    assertEquals("tea", tomcat.get(ada, "cart"));
     assertTrue(ada.id().endsWith("~.one"), ada.id());
 
     LiveSwitch.disconnect(applications, PLAIN);

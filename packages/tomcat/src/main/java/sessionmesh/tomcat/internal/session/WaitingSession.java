@@ -76,7 +76,8 @@ final class WaitingSession {
   private void waitWhile(BooleanSupplier condition, long msMax) {
     try {
       while (condition.getAsBoolean()
-          && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - moveBeganNanos) < msMax) wait(POLL_MS);
+          && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - moveBeganNanos) < msMax)
+        wait(POLL_MS);
     } catch (InterruptedException error) {
       Thread.currentThread().interrupt();
     }

@@ -2,11 +2,9 @@ package sessionmesh.tomcat.embedded.history;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.util.Map;
-import java.util.List;
 import java.nio.charset.StandardCharsets;
-import sessionmesh.tomcat.LiveSwitch;
-import sessionmesh.tomcat.MeshManager;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +22,8 @@ import org.apache.catalina.startup.Tomcat;
 import org.apache.tomcat.util.descriptor.web.ErrorPage;
 import sessionmesh.kit.Link;
 import sessionmesh.kit.Sidecar;
+import sessionmesh.tomcat.LiveSwitch;
+import sessionmesh.tomcat.MeshManager;
 import sessionmesh.tomcat.embedded.Server;
 
 /** A Tomcat with the Shop. Nothing runs in its background, so a history decides the whole order. */
@@ -148,7 +148,8 @@ final class Machine {
   private void move(boolean sparesBusy) throws ReflectiveOperationException {
     Object mover = part("mover");
     if (mover == null) return;
-    Method round = mover.getClass().getDeclaredMethod("round", ExecutorService.class, boolean.class);
+    Method round =
+        mover.getClass().getDeclaredMethod("round", ExecutorService.class, boolean.class);
     round.setAccessible(true);
     round.invoke(mover, THREADS, sparesBusy);
   }
