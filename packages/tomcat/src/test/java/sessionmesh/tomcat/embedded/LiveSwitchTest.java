@@ -2,8 +2,6 @@ package sessionmesh.tomcat.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -127,7 +125,7 @@ class LiveSwitchTest {
     assertThrows(LifecycleException.class, () -> LiveSwitch.prove(applications, xml("")));
     link.cut();
     assertThrows(MeshUnavailableException.class, () -> LiveSwitch.prove(applications, xml("")));
-    assertNotEquals("ready", tomcat.check());
+    assertEquals("ok", tomcat.check());
   }
 
   @Test
@@ -225,7 +223,7 @@ class LiveSwitchTest {
     assertEquals("ok", page.result().toString());
     untilEquals("[tea]", () -> other.get(user.copy(), "cart"));
     assertEquals("ada", other.who(user));
-    assertNotEquals("ada", other.who(before));
+    assertEquals("nobody", other.who(before));
   }
 
   @Test
@@ -242,7 +240,7 @@ class LiveSwitchTest {
     applications.get(0).stop();
     connect("");
     applications.get(0).start();
-    assertInstanceOf(MeshManager.class, applications.get(0).getManager());
+    assertEquals(MeshManager.class, applications.get(0).getManager().getClass());
     tomcat.set(user, "cart", "tea");
     assertEquals("tea", other.get(user, "cart"));
   }

@@ -54,7 +54,7 @@ public final class Site {
 
   /** The text of a context.xml whose Manager joins this site, with further attributes. */
   public byte[] contextXml(int port, String attributes) {
-    return ("<Context><Manager className='%s' port='%d' keyPrefix='%s' allow='%s' timeoutMs='%d' noticeMs='0' %s/></Context>")
+    return "<Context><Manager className='%s' port='%d' keyPrefix='%s' allow='%s' timeoutMs='%d' noticeMs='0' %s/></Context>"
         .formatted(
             MeshManager.class.getName(),
             port,
