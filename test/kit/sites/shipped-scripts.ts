@@ -10,7 +10,7 @@ export const inClone = (text: string): string => text.replaceAll(INSTALLED, join
 
 /**
  * A substitute for ssh ignores the login that runs nothing, so its site gets only a local lock. It
- * also ignores the long lines of `unlessForced`. test/systems/rollout tries both with a real sshd.
+ * also ignores the long lines of `Host.ask`. test/systems/rollout tries both with a real sshd.
  */
 const PRELUDES: Readonly<Record<string, string>> = {
   ssh: '[ "$1 $2" != "-v -N" ] && [ $((${#2} + ${#3})) -lt 100000 ] || exit 0',

@@ -45,6 +45,27 @@ test("a deploy reads each outcome behind a talkative login script, and removes i
   ]);
 });
 
+test.each<[string, HostOptions]>([
+  ["a shell", {}],
+  ["a forced command", { key: 'restrict,command="eval $SSH_ORIGINAL_COMMAND"' }],
+  ["a master in ssh's configuration", { ssh: "ControlMaster auto\nControlPersist 60" }],
+])("a deploy and a roll each log in once to a host with %s", async (_, host) => {
+  const { site } = await openSite([host, host]);
+  expect([await site.run("one", DEPLOY), site.logins()]).toEqual([
+    expect.stringMatching(/^0 /),
+    [1, 1],
+  ]);
+  expect([await site.run("one", ["roll", ":"]), site.logins()]).toEqual(["0", [2, 2]]);
+});
+
+test("a roll works in silence although sshd allows one session on a connection", async () => {
+  const { site } = await openSite([{ sshd: "MaxSessions 1" }, { sshd: "MaxSessions 1" }]);
+  expect([await site.run("one", ["roll", "printf x >>ran"]), site.ran()]).toEqual([
+    "0",
+    ["x", "x"],
+  ]);
+});
+
 test("deploy and rollback are refused during a deploy, before they copy anything", async () => {
   const { site, put } = await openSite([sudoers(ONLY_DEPLOY), sudoers(ONLY_DEPLOY)]);
   put(0, "waits");

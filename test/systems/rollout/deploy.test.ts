@@ -36,7 +36,8 @@ const ON_HOST = `
     earlier | swapped) echo "Release: 1 -> 2"; exec echo "SHA-256 of the WAR: $(sha256sum <"$3" | cut -c-64)" ;;
     slow) kill -INT 0 ;;
     sudoless) echo "sudo: a password is required" >&2; exit 1 ;;
-    b) [ "$3" != previous ] || [ -z "$UNREADABLE" ] || exit 1 ;;
+    b) [ "$3" != previous ] || [ -z "$UNREADABLE" ] || exit 1
+      [ -z "$TALKS" ] || printf 'The new release of /shop serves.\\nTo go back: previous\\n' ;;
   esac
   printf '%s|' "$@" "$(cat "$3")"; [ "$host" != refuses ]`;
 
@@ -151,6 +152,13 @@ test("takes a release that fails its users back, without the page that was named
   expect(await run("hosts=b judge", [...SHOP, "--path", "/new", "--restart"])).toMatch(
     /^1 .*b: \S+previous.--restart.--app..shop.1.; .*b: 1, rolled back.*release again[^;]*$/,
   );
+});
+
+test("after a release was taken back, the log names the one that serves, and offers no other", async () => {
+  const output = await run("hosts=b judge", SHOP, false, { TALKS: "1" });
+  expect(output).not.toContain("To go back");
+  expect(output.split("Rolling /shop back")[1]).not.toContain("The new release");
+  expect(output).toContain("serve their earlier release again: 1.");
 });
 
 test.each([

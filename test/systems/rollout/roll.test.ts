@@ -240,7 +240,7 @@ describe("with reboots", () => {
   const rebooting = (code: number, newId = "$((100 + tries / 5))") => ({
     ssh: `while [ "$1" = -o ]; do shift 2; done
       file="$HOME/tries-$1"
-      if [ "$2" != cat ]; then echo "$2;"; echo 0 >"$file"; exit ${code}; fi
+      if [ "\${2%% *}" != cat ]; then echo "$2;"; echo 0 >"$file"; exit ${code}; fi
       tries=0
       [ ! -e "$file" ] || { tries=$(($(cat "$file") + 1)); echo $tries >"$file"; }
       case $tries in 3 | 4) exit 255 ;; esac

@@ -68,13 +68,14 @@ test("the lock ends with a command that is killed", async () => {
 });
 
 test("a lock that has ended with its connection is taken again before the next host", async () => {
-  // The first host notes the sshd of each connection, so that its command can end the lock's.
-  const site = await SshSite.start([{ boot: "echo 'echo $PPID >>sshds' >home/.bashrc" }, {}]);
-  const cutLock = "[ ! -e sshds ] || { kill $(head -n 1 sshds); flock /run sleep 1; }";
+  const site = await SshSite.start();
+  // The first host ends the connection's sshd during the pause.
+  const cut = "[ ! -e go ] || { (sleep 1; kill $PPID) >/dev/null 2>&1 & }";
   letGo(site, [site.hosts[0]]);
-  const first = site.job("one", ["roll", `${cutLock}; ${WAITING}`]);
+  const first = site.job("one", ["roll", "--pause", "4", `${cut}; ${WAITING}`]);
   await first.until("the roll is at the second host", () => site.ran()[1] === "x");
   expect(await site.run("two", ["roll", "--hosts", site.hosts[0], MARK])).toMatch(/locked on a/);
+  expect(site.logins()).toEqual([3, 1]);
   letGo(site);
   expect(await first.exited).toBe(0);
 });

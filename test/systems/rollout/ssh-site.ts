@@ -1,4 +1,4 @@
-/** Hosts with a real sshd, each with a /run and a home of its own. Their Tomcats are substitutes. */
+/** Hosts with a real sshd, each with a /run, a /proc and a home of its own. Their Tomcats are substitutes. */
 import { execFileSync, type SpawnOptions } from "node:child_process";
 import { once } from "node:events";
 import {
@@ -39,6 +39,7 @@ export class SshSite {
   readonly hosts = ADDRESSES;
   /** The hosts whose page answers 503. */
   readonly down = new Set<string>();
+  readonly #daemons: Program[] = [];
   #port = 0;
 
   /** `program` is the script of `session-mesh` on the hosts. */
@@ -63,6 +64,11 @@ export class SshSite {
   ran(): string[] {
     const files = ADDRESSES.map((host) => join(this.homeOf(host), "ran"));
     return files.map((file) => (existsSync(file) ? readFileSync(file, "utf8") : ""));
+  }
+
+  /** How many logins each host has had. */
+  logins(): number[] {
+    return this.#daemons.map(({ stderr }) => stderr.split("Accepted publickey").length - 1);
   }
 
   /** Starts `session-mesh` on the machine of that name, in the site's folder. */
@@ -108,10 +114,11 @@ export class SshSite {
     for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
     appendFileSync(join(this.folder, "ssh_config"), `Host ${address}\nPort ${port}\n${ssh}\n`);
     const script = `mount -t tmpfs -o mode=755 tmpfs /run; mkdir /run/sshd /run/home; cp -r keys bin /run
-      mount --bind home /run/home; mount --bind passwd /etc/passwd
+      mount -t proc -o hidepid=2 proc /proc; mount --bind home /run/home; mount --bind passwd /etc/passwd
       ${boot}
       exec /usr/sbin/sshd -De -f "$PWD/sshd_config"`;
     const daemon = startGroup("unshare", ["-m", "sh", "-ec", script], { cwd });
+    this.#daemons.push(daemon);
     await daemon.until("sshd listens", () => daemon.stderr.includes("Server listening"));
     const page = createServer((_, it) => it.writeHead(this.down.has(address) ? 503 : 200).end());
     await once(page.listen(this.#port, address), "listening");

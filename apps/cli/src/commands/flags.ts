@@ -31,6 +31,7 @@ const OWN_FLAGS = {
   path: { value: "PATH" },
   pause: { value: "SECONDS" },
   port: { value: "PORT" },
+  proxy: { value: "UNIT" },
   reboots: {},
   redisPort: { value: "PORT" },
   releases: {},

@@ -7,6 +7,11 @@ const POLL_MS = 10;
 /** A program that has lost its connection does not notice that its input has closed. */
 const END_MS = 3_000;
 
+const BEAT_MS = 10_000;
+
+/** A script's wait for our end. A connection can die silently, so a minute without a beat counts too. */
+export const WHILE_COMMAND_LIVES = "while timeout 60 sh -c 'read -r beat'; do :; done";
+
 export class Conversation {
   readonly #program: Started;
   readonly #input: Writable;
@@ -28,6 +33,12 @@ export class Conversation {
     this.#input.write(`${line}\n`);
   }
 
+  /** Keeps a script in `WHILE_COMMAND_LIVES` until its input is closed. */
+  keepBeating(): void {
+    const beats = setInterval(() => this.say(""), BEAT_MS).unref();
+    void this.#program.result.then(() => clearInterval(beats));
+  }
+
   /** Undefined if the program ends without that output, or takes longer than `ms`. */
   async awaitOutput(pattern: RegExp, ms: number): Promise<RegExpExecArray | undefined> {
     const find = () => pattern.exec(this.#program.output.stdout) ?? undefined;
@@ -43,10 +54,10 @@ export class Conversation {
     return this.#hasEnded;
   }
 
-  /** Closes the program's input, and kills the program if that does not end it. */
-  async end(): Promise<Result> {
+  /** Closes the program's input, and kills the program if that does not end it within `ms`. */
+  async end(ms: number = END_MS): Promise<Result> {
     this.#input.end();
-    if (!(await this.endsWithin(END_MS))) this.#program.child.kill("SIGKILL");
+    if (!(await this.endsWithin(ms))) this.#program.child.kill("SIGKILL");
     return this.#program.result;
   }
 }

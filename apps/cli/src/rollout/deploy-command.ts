@@ -7,8 +7,9 @@ import { quoted } from "./ssh.js";
 /** The flags of `deploy` and `rollback`. Those of `tomcat deploy` are also in `passedOn`, as typed. */
 export type SiteDeployFlags = Given<"rollback"> & Partial<Omit<Given<"tomcat deploy">, "war">>;
 
-export function loadDeploySite({ hosts, pause, sudo, site, port }: SiteDeployFlags): Site {
-  return loadSite(SITE_FILE, { hosts: hosts?.join(" "), pause, sudo, site, port });
+export function loadDeploySite(given: SiteDeployFlags): Site {
+  const { hosts, pause, sudo, site, port, proxy } = given;
+  return loadSite(SITE_FILE, { hosts: hosts?.join(" "), pause, sudo, site, port, proxy });
 }
 
 /** The line for the shell of a host. sudoers rules and forced commands name it word for word. */

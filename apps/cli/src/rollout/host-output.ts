@@ -3,6 +3,9 @@
 /** A longer line is broken. */
 const LINE_LENGTH_MAX = 65_536;
 
+/** ssh says this, and logs in once more, if sshd's `MaxSessions` is below what a command needs. */
+const NO_SESSION = /^mux_client_request_session: session request failed/;
+
 /** Whose output it is, and which of its lines are not for people. */
 export interface Source {
   readonly host: string;
@@ -35,7 +38,7 @@ export class HostOutput {
 
   #show(line: string): void {
     const { host, hides } = this.#source;
-    if (hides?.(line)) return;
+    if (hides?.(line) || NO_SESSION.test(line)) return;
     // A terminal that ssh has made raw needs the host's CR.
     this.#stream.write(this.#stream.isTTY ? `${line}\n` : `${host}: ${line.replace(/\r+$/, "")}\n`);
   }

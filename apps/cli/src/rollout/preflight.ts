@@ -1,5 +1,5 @@
 /**
- * Checks all hosts before a deploy changes the first, without a login. It refuses only what a later
+ * Checks all hosts before a deploy changes the first. It refuses only what a later
  * host is known to refuse. Each host still decides for itself at its turn.
  */
 import { lookup } from "node:dns/promises";
@@ -9,9 +9,10 @@ import { textOf } from "../tomcat/clearance/obstacles.js";
 import { clusterStateOf, situationOf } from "../tomcat/clearance/servers.js";
 import { awaitClearance } from "../tomcat/clearance/wait.js";
 import { addressOf } from "./ssh.js";
+import type { Host } from "./host.js";
 import { Stop } from "./progress.js";
 import type { Site } from "./site-file.js";
-import { askHost, questionOf, situationAt, twinsIn } from "./survey.js";
+import { situationAt, Survey, twinsIn } from "./survey.js";
 
 /** A site before a deploy. */
 interface View {
@@ -27,17 +28,20 @@ interface View {
  * the hosts where Tomcat may be stopped, which only a login can tell from a firewall.
  */
 export async function requireWholeSite(
+  hosts: readonly Host[],
   site: Site,
   app: string,
   isAlone: boolean,
 ): Promise<readonly string[]> {
-  if (site.hosts.length === 1) return [];
+  if (hosts.length === 1) return [];
+  const names = hosts.map(({ name }) => name);
+  const survey = surveyForDeploy(hosts, site, app);
   let view!: View;
   const look = async (): Promise<Situation> => {
-    view = await viewOf(site, app);
+    view = await viewOf(names, app, survey);
     const { situation, off } = view;
     // If the first host fails, nothing has changed yet.
-    const later = off.filter((host) => host !== site.hosts[0]);
+    const later = off.filter((host) => host !== names[0]);
     if (later.length > 0) {
       throw new Stop(
         `the deploy could not finish: ${later.join(" ")} is off, cut off, or has no Tomcat running. Repair it, or name only the other machines with --hosts. If that leaves one, add --alone.`,
@@ -54,16 +58,22 @@ export async function requireWholeSite(
 /** The other obstacles depend on how each host deploys. */
 const isBalancers = ({ kind }: Obstacle): boolean => kind === "maintenance" || kind === "drained";
 
-async function viewOf(site: Site, app: string): Promise<View> {
-  const known = await viewOfSidecar(site, app);
+/** The account of a deploy may have sudo for nothing else, and a deploy in place stops no proxy. */
+export function surveyForDeploy(hosts: readonly Host[], site: Site, app: string): Survey {
+  const { page: _page, proxy: _proxy, ...others } = site;
+  return new Survey(hosts, { ...others, app, sudo: false });
+}
+
+async function viewOf(hosts: readonly string[], app: string, survey: Survey): Promise<View> {
+  const known = await viewOfSidecar(hosts, app);
   if (known?.isComplete) return known;
-  const view = await viewByHttp(site, app);
+  const view = await viewOfTomcats(hosts, survey);
   return { ...view, silent: view.silent.filter((host) => known?.silent.includes(host) ?? true) };
 }
 
 /** Undefined unless this machine has a sidecar that knows all hosts, and the application. */
 async function viewOfSidecar(
-  { hosts }: Site,
+  hosts: readonly string[],
   name: string,
 ): Promise<(View & { readonly isComplete: boolean }) | undefined> {
   const cluster = await askLocalCluster();
@@ -105,9 +115,8 @@ async function nodeOf(host: string, { members }: ClusterReport): Promise<string 
 }
 
 /** A host that does not answer may only be behind a firewall, so silence alone proves nothing. */
-async function viewByHttp({ hosts, site, port }: Site, app: string): Promise<View> {
-  const question = questionOf({ app, ...(site && { site }), ...(port && { port }) });
-  const states = await Promise.all(hosts.map((host) => askHost(host, question)));
+async function viewOfTomcats(hosts: readonly string[], survey: Survey): Promise<View> {
+  const states = await survey.askAll();
   // One server answers for several hosts, so the answers say nothing about any of them.
   if (twinsIn(states))
     return {

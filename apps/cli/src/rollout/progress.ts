@@ -27,8 +27,11 @@ export function tell(line: string): void {
 }
 
 /** Returns a function that tells a step at that host. */
-export function stepsAt(host: string, hosts: readonly string[]): (step: string) => void {
-  return (step) => tell(`[${hosts.indexOf(host) + 1}/${hosts.length}] ${host}: ${step}`);
+export function stepsAt<Host extends { readonly name: string }>(
+  host: Host,
+  hosts: readonly Host[],
+): (step: string) => void {
+  return (step) => tell(`[${hosts.indexOf(host) + 1}/${hosts.length}] ${host.name}: ${step}`);
 }
 
 /** Runs `work`. If it stops or a signal ends this process, `sayState` tells what has changed. */

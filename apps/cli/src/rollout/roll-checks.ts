@@ -1,5 +1,5 @@
 /** Judges a host after a roll's command, by comparing its answer with those before. No I/O. */
-import type { HostState } from "./survey.js";
+import type { HostState } from "./web-probe.js";
 
 const IF_FAILED = "Run session-mesh status to see which, and read Tomcat's log there.";
 

@@ -53,7 +53,7 @@ test("without hosts, the error suggests lines that are a valid site file", () =>
 test.each([
   [
     "hosts=a\nstrict=no",
-    /`strict` in \S+:2 .*hosts, app, page, site, port, pause, wait, sudo, path, tomcat\./,
+    /`strict` in \S+:2 .*hosts, app, page, site, port, pause, wait, sudo, path, tomcat, proxy\./,
   ],
   ["a b", /site.conf:1 is not a setting/],
   ["hosts=a\nhosts=b", /:2 sets `hosts` again/],

@@ -5,10 +5,10 @@
  */
 import { randomBytes } from "node:crypto";
 import { hostname, userInfo } from "node:os";
-import { Conversation } from "./conversation.js";
-import { type Login, tryLogin, UNSHARED } from "./login.js";
+import { Conversation, WHILE_COMMAND_LIVES } from "./conversation.js";
+import type { Host } from "./host.js";
 import { isAtTerminal, Stop, warn, warnFrom } from "./progress.js";
-import { addressOf, causeOf, hasNotRun, quoted, type Result, unlessForced } from "./ssh.js";
+import { addressOf, causeOf, hasNotRun, quoted, type Result } from "./ssh.js";
 
 /** Every account can open this directory, and no two machines share it. */
 const ON_HOST = "/run";
@@ -16,16 +16,10 @@ const ON_HOST = "/run";
 /** Every account can write to its parent, and unlike /tmp it is the same for every service. */
 const LOCAL_FOLDER = "/dev/shm/session-mesh-locks";
 
-/** A connection can die silently, so a lock also ends a minute after the last heartbeat. */
-const BEAT_MS = 10_000;
-const HOLD = "echo locked; while timeout 60 sh -c 'read -r beat'; do :; done";
+const HOLD = `echo locked; ${WHILE_COMMAND_LIVES}`;
 
-/** A login script may have left a line unfinished. */
-const GREETING = "session-mesh-shell";
-const SHELL = `echo; echo ${GREETING}; read -r script; eval "$script"`;
+const SHELL = 'read -r script; eval "$script"';
 
-/** This includes a passphrase at a terminal. */
-const GREETING_MS = 120_000;
 const ANSWER_MS = 30_000;
 
 /** By default, the sshd of a jump host drops connections beyond ten open logins. */
@@ -38,8 +32,6 @@ const IF_OFF = "Leave a machine that is off out of hosts.";
 export interface SiteLock {
   /** Call this before each host. It retakes the locks that have ended, as they do in a reboot. */
   renew(): Promise<void>;
-  /** Whether the account is known to have a forced command there. */
-  isForced(host: string): boolean;
   /** A host whose sshd gives the key no shell, as with `ForceCommand`. */
   readonly forcedOn: string | undefined;
 }
@@ -54,39 +46,33 @@ export interface LockOptions {
  * Throws a `Stop` before `work` if another command has the lock, or a login fails.
  */
 export async function withSiteLock<Value>(
-  hosts: readonly string[],
+  hosts: readonly Host[],
   command: string,
   work: (lock: SiteLock) => Promise<Value>,
   { isSilent = false }: LockOptions = {},
 ): Promise<Value> {
   const locks = new Locks(command);
-  const beats = setInterval(() => locks.beat(), BEAT_MS);
   try {
     await locks.takeLocally(hosts);
-    const logins = await logIn(hosts);
+    await logIn(hosts);
     // A host may be off because the lock's holder reboots it, so the lock is the better reason.
-    await locks.takeOn(logins);
-    for (const [host, login] of logins) if (login.kind === "failed") refuse(host, login.result);
+    await locks.takeOn(hosts);
+    for (const { name, login } of hosts) if (login?.kind === "failed") refuse(name, login.result);
     if (!isSilent) locks.sayGaps(hosts);
     return await work(locks);
   } finally {
-    clearInterval(beats);
     await locks.release();
+    await Promise.all(hosts.map((host) => host.close()));
   }
 }
 
-async function logIn([first, ...others]: readonly string[]): Promise<Map<string, Login>> {
-  const logins = new Map([[first!, await tryLogin(first!)]]);
+async function logIn([first, ...others]: readonly Host[]): Promise<void> {
   // A program that ignores -N may run something on each host that it is given.
-  if (logins.get(first!)!.kind === "foreign") return logins;
+  if ((await first!.logIn()).kind === "foreign") return;
   // At a terminal, ssh may ask questions.
   const size = isAtTerminal() ? 1 : LOGINS_AT_ONCE_MAX;
-  for (let at = 0; at < others.length; at += size) {
-    const some = others.slice(at, at + size);
-    const results = await Promise.all(some.map(tryLogin));
-    for (const [index, host] of some.entries()) logins.set(host, results[index]!);
-  }
-  return logins;
+  for (let at = 0; at < others.length; at += size)
+    await Promise.all(others.slice(at, at + size).map((host) => host.logIn()));
 }
 
 function refuse(host: string, result: Result): never {
@@ -96,7 +82,7 @@ function refuse(host: string, result: Result): never {
 
 /** Where a lock is. Without `host`, it is on this machine. */
 interface Place {
-  readonly host?: string;
+  readonly host?: Host;
   readonly path: string;
 }
 
@@ -106,8 +92,7 @@ class Locks implements SiteLock {
   readonly #holder: string;
   readonly #shells = new Set<Conversation>();
   readonly #held = new Map<Place, Conversation>();
-  readonly #forced = new Set<string>();
-  readonly #lockedHosts = new Set<string>();
+  readonly #lockedHosts = new Set<Host>();
 
   constructor(command: string) {
     const since = `${new Date().toISOString().slice(0, 19).replace("T", " ")} UTC`;
@@ -115,35 +100,31 @@ class Locks implements SiteLock {
     this.#holder = printable(holder);
   }
 
-  isForced(host: string): boolean {
-    return this.#forced.has(host);
-  }
-
   /** All commands lock in the same order, so one of two that start together wins. */
-  async takeLocally(hosts: readonly string[]): Promise<void> {
-    for (const name of [...new Set(hosts.map((host) => addressOf(host).toLowerCase()))].sort())
+  async takeLocally(hosts: readonly Host[]): Promise<void> {
+    for (const name of [...new Set(hosts.map((it) => addressOf(it.name).toLowerCase()))].sort())
       await this.#take({ path: `${LOCAL_FOLDER}/host-${name}` }, await this.#open());
   }
 
-  async takeOn(logins: ReadonlyMap<string, Login>): Promise<void> {
-    const shells = new Map<string, Conversation>();
+  async takeOn(hosts: readonly Host[]): Promise<void> {
+    const shells = new Map<Host, Conversation>();
     let mayTrigger = false;
-    for (const [host, { kind }] of logins) {
-      if (kind === "forced" || mayTrigger) this.#forced.add(host);
-      if (kind !== "shell" || mayTrigger) continue;
+    for (const host of hosts) {
+      if (mayTrigger) host.assumeForced();
+      if (host.login?.kind !== "shell" || mayTrigger) continue;
       const shell = await this.#open(host);
       if (!shell.hasEnded) {
         shells.set(host, shell);
         continue;
       }
       const result = await shell.end();
-      if (hasNotRun(result)) refuse(host, result);
-      this.#forced.add(host);
-      this.forcedOn ??= host;
+      if (hasNotRun(result)) refuse(host.name, result);
+      host.assumeForced();
+      this.forcedOn ??= host.name;
       // A kernel with larger memory pages takes longer variables, and has run the forced command.
       mayTrigger = !result.stderr.includes("Argument list too long");
     }
-    const byAddress = (a: string, b: string): number => (addressOf(a) < addressOf(b) ? -1 : 1);
+    const byAddress = (a: Host, b: Host) => (addressOf(a.name) < addressOf(b.name) ? -1 : 1);
     for (const host of [...shells.keys()].sort(byAddress))
       if (await this.#take({ host, path: ON_HOST }, shells.get(host)!)) this.#lockedHosts.add(host);
   }
@@ -153,12 +134,8 @@ class Locks implements SiteLock {
       if (shell.hasEnded) await this.#take(place, await this.#open(place.host));
   }
 
-  beat(): void {
-    for (const shell of this.#held.values()) shell.say("");
-  }
-
-  sayGaps(hosts: readonly string[]): void {
-    const unlocked = hosts.filter((host) => !this.#lockedHosts.has(host)).join(" ");
+  sayGaps(hosts: readonly Host[]): void {
+    const unlocked = hosts.flatMap((it) => (this.#lockedHosts.has(it) ? [] : it.name)).join(" ");
     if (unlocked === "") return;
     const isLocal = [...this.#held.keys()].some(({ host }) => host === undefined);
     warn(
@@ -173,13 +150,9 @@ class Locks implements SiteLock {
   }
 
   /** Returns a shell that waits for its script, or one that has ended. */
-  async #open(host?: string): Promise<Conversation> {
-    const shell = new Conversation(
-      host ? ["ssh", ...UNSHARED, host, unlessForced(SHELL)] : ["sh", "-c", SHELL],
-    );
+  async #open(host?: Host): Promise<Conversation> {
+    const shell = host ? await host.converse(SHELL) : new Conversation(["sh", "-c", SHELL]);
     this.#shells.add(shell);
-    if (!(await shell.awaitOutput(new RegExp(`^${GREETING}$`, "m"), GREETING_MS)))
-      await shell.end();
     return shell;
   }
 
@@ -189,6 +162,7 @@ class Locks implements SiteLock {
     const answer = (await shell.awaitOutput(/^(locked|busy)$/m, ANSWER_MS))?.[1];
     if (answer === "locked") {
       this.#held.set(place, shell);
+      shell.keepBeating();
       return true;
     }
     const { stdout } = await shell.end();
@@ -199,7 +173,7 @@ class Locks implements SiteLock {
     if (holders.length > 0 && !other) return true;
     const who = other?.split(" ").slice(3).join(" ") ?? `a process that holds ${place.path}`;
     throw new Stop(
-      `the site is locked${place.host ? ` on ${place.host}` : ""} by ${printable(who)}. The lock ends with that command. Try again then.`,
+      `the site is locked${place.host ? ` on ${place.host.name}` : ""} by ${printable(who)}. The lock ends with that command. Try again then.`,
     );
   }
 }

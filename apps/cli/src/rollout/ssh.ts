@@ -17,8 +17,8 @@ const OUTPUT_MS = 1_000;
 export const SSH_FAILED = 255;
 export const NOT_FOUND = 127;
 
-/** A host that goes down may leave its connections open. */
-export const BRIEF: readonly string[] = ["-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=10"];
+export const sshOptions = (...options: string[]): string[] =>
+  options.flatMap((option) => ["-o", option]);
 
 /** How a program has ended. */
 export interface Result {
@@ -32,16 +32,14 @@ export interface Result {
  * The output that the user sees as it comes. With `all`, the program writes to a terminal itself.
  * Except with `nothing`, it gets a terminal's input, which ssh needs for sudo's `requiretty`.
  */
-type Shown = "nothing" | "input" | "stdout" | "both" | "all";
+export type Shown = "nothing" | "input" | "stdout" | "both" | "all";
 
 export function run(
   words: readonly string[],
   shown: Shown = "nothing",
   source?: Source,
 ): Promise<Result> {
-  // In a job that is piped to a shell, the input is the rest of that job.
-  return start(words, shown, shown !== "nothing" && isatty(0) ? "inherit" : "ignore", source)
-    .result;
+  return start(words, shown, undefined, source).result;
 }
 
 /** A program that has been started. `output` grows while it runs. */
@@ -54,7 +52,8 @@ export interface Started {
 export function start(
   words: readonly string[],
   shown: Shown,
-  input: IOType | number,
+  // In a job that is piped to a shell, the input is the rest of that job.
+  input: IOType | number = shown !== "nothing" && isatty(0) ? "inherit" : "ignore",
   source?: Source,
 ): Started {
   const script = `${survivesHangUp() ? "trap '' HUP; " : ""}exec "$@"`;
@@ -92,21 +91,6 @@ async function exitCodeOf(child: ChildProcess): Promise<number> {
 
 /** ssh gives its words to the host's shell. */
 export const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
-
-/** Linux starts no program with an argument or a variable that is longer (execve(2)). */
-const ARGUMENT_BYTES_MAX = 131_071;
-
-/**
- * A line for any login shell that runs `script`, but never a forced command in its place. No client
- * can see sshd's `ForceCommand`. But sshd hands a forced command the line in SSH_ORIGINAL_COMMAND,
- * and with blanks up to this length, the line fits in an argument and not in that variable. sshd
- * then starts nothing, and says "Argument list too long".
- */
-export function unlessForced(script: string): string {
-  const line = `exec sh -c ${quoted(script)}`;
-  const bytes = ARGUMENT_BYTES_MAX + 1 - "SSH_ORIGINAL_COMMAND=".length;
-  return line + " ".repeat(bytes - Buffer.byteLength(line));
-}
 
 export const addressOf = (host: string): string => host.replace(/.*@/, "");
 

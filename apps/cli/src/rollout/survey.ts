@@ -1,152 +1,132 @@
-/** Asks a host over HTTP whether it serves. curl knows the system's certificate authorities. */
+/**
+ * Finds out whether each host serves. Tomcat's own answer decides, which comes over ssh. A web server
+ * in front of it can only add that the host is down. It decides alone if Tomcat cannot be asked, as
+ * with a forced command, a `page`, or only an AJP Connector.
+ */
 import type { Server, Situation } from "../tomcat/clearance/clearance.js";
 import { trafficOf } from "../tomcat/clearance/traffic.js";
-import { readRollFacts, ROLL_HEADER, type RollFacts } from "../tomcat/release/roll-facts.js";
-import { addressOf, bracketed, NOT_FOUND, run } from "./ssh.js";
+import type { Host } from "./host.js";
+import type { HostTomcat } from "./host-tomcats.js";
 import { Stop } from "./progress.js";
 import type { Site } from "./site-file.js";
+import { type Inside, TomcatProbe } from "./tomcat-probe.js";
+import { askWebServer, type HostState, type Question, questionOf } from "./web-probe.js";
+import { stateOf, stoppedState } from "./web-probe.js";
 
-const ROUTE = "/META-INF/session-mesh/ready";
-const CURL = ["curl", "-q", "-gs", "--noproxy", "*", "--connect-timeout", "5", "-m", "30"];
-const ANSWER = [
-  "-D",
-  "-",
-  "-o",
-  "/dev/null",
-  "-w",
-  "|%{http_code} %{time_namelookup} %{remote_ip}:%{remote_port}",
-];
-
-/** curl's exit codes for a connection that ends early, as it does while a server starts or stops. */
-const BROKEN_OFF = [16, 18, 35, 52, 55, 56, 92];
-
-/** What to ask each host for. */
-export interface Question {
-  /** A path, `:PORT/PATH`, or a URL. */
-  readonly page: string;
-  /** The `Host` header, or empty. */
-  readonly site: string;
+/** What one command has learnt of a host's web server. */
+interface WebServer {
+  /** A firewall hides it from this machine, so only its port can be watched. */
+  isHidden?: boolean;
+  /** It has answered for another Tomcat, so it is a load balancer. */
+  isBalancer?: boolean;
+  /** It has answered for this host's Tomcat. */
+  leadsToTomcat?: boolean;
+  hasWorked?: boolean;
+  /** It answers for a Tomcat that could not be found, or not be told from others, on the host. */
+  decides?: boolean;
 }
 
-/** A host's answer. */
-export interface HostState {
+/** One look at a host. */
+interface Look {
   readonly host: string;
-  /** `unclear`: the answer does not depend on whether the host serves, as with a wrong setting. */
-  readonly verdict: "serves" | "down" | "unclear";
-  /** Undefined without a response. */
-  readonly status: number | undefined;
-  /** What was seen, as a sentence without its period. */
-  readonly seen: string;
-  /** What to do about an unclear answer. */
-  readonly remedy: string;
-  /** What tells its server from others: the URL, the address that answered, and Tomcat's own id. */
-  readonly identities: readonly string[];
-  /** Whether Tomcat's readiness route has answered. */
-  readonly hasFacts: boolean;
-  /** The facts about the applications that the page names, and those about all applications. */
-  readonly main: RollFacts;
-  readonly all: RollFacts;
+  readonly inside: Inside | undefined;
+  /** Tomcat's own answer. */
+  readonly own: HostState | undefined;
+  /** The web server's answer, if it was asked. It always is if `own` is undefined. */
+  readonly web: HostState | undefined;
 }
 
-/** Without `app` and `page`, it asks for the readiness of the whole Tomcat. */
-export function questionOf({ app, page, site = "", port }: Omit<Site, "hosts">): Question {
-  const query = app ? `?app=${encodeURIComponent(app).replaceAll("%2F", "/")}` : "";
-  const path = page ?? ROUTE + query;
-  const [, scheme, name = "", portOfSite] = /^(https?:\/\/)?([^:]*)(?::(\d+))?/.exec(site) ?? [];
-  const host = site.slice(scheme?.length);
-  // Such a page has its own port or origin.
-  if (!path.startsWith("/")) return { page: path, site: host };
-  const chosenPort = port ?? (scheme && portOfSite);
-  const origin = `${scheme ? scheme + name : ""}${chosenPort ? `:${chosenPort}` : ""}`;
-  return { page: origin + path, site: host };
-}
+export class Survey {
+  readonly question: Question;
+  readonly #site: Site;
+  readonly #probes: ReadonlyMap<string, TomcatProbe>;
+  readonly #webServers: ReadonlyMap<string, WebServer>;
+  /** The id of each Tomcat that has answered by itself, and its host. */
+  readonly #owners = new Map<string, string>();
+  #hasRemoteUsers = false;
 
-export const namesApplication = ({ page }: Question): boolean => /[?&]app=/.test(page);
-
-export async function askHost(host: string, { page, site }: Question): Promise<HostState> {
-  let address = addressOf(host);
-  let answer = await request(address, page, site);
-  if (answer.isUnresolved) {
-    // Such a name may be an alias of ssh's configuration.
-    const alias = /^hostname (.+)/m.exec((await run(["ssh", "-G", host])).stdout)?.[1];
-    if (alias && alias !== address) answer = await request((address = alias), page, site);
+  constructor(hosts: readonly Host[], site: Site) {
+    this.question = questionOf(site);
+    this.#site = site;
+    this.#probes = new Map(hosts.map((it) => [it.name, new TomcatProbe(it, site, this.question)]));
+    this.#webServers = new Map(hosts.map(({ name }) => [name, {}]));
   }
-  const hasFacts = answer.header !== undefined;
-  const isAboutSome = hasFacts && page.includes(`${ROUTE}?`);
-  const second = isAboutSome ? await request(address, page.replace(/\?.*/, ""), site) : undefined;
-  const main = readRollFacts(answer.header ?? "");
-  return {
-    host,
-    identities: [answer.checkedUrl, answer.peer, main.server].filter((each) => each !== undefined),
-    // A deploy may have begun between the two requests.
-    ...judge(second?.status === 503 ? { ...answer, status: 503 } : answer),
-    hasFacts,
-    main,
-    all: readRollFacts(`${answer.header ?? ""} ${second?.header ?? ""}`),
-  };
-}
 
-interface Answer {
-  readonly checkedUrl: string;
-  /** The address and port that have answered. */
-  readonly peer: string | undefined;
-  /** The exit code of curl. */
-  readonly code: number;
-  readonly status: number | undefined;
-  readonly header: string | undefined;
-  /** DNS lacks the name, or was too slow to deny it. */
-  readonly isUnresolved: boolean;
-}
-
-async function request(name: string, page: string, site: string): Promise<Answer> {
-  const address = bracketed(name);
-  const isUrl = !/^[/:]/.test(page);
-  const url = isUrl ? page : `http://${address}${page}`;
-  // An empty port in the target means that of the URL.
-  const target = /:\d+$/.test(address) ? `::${address}` : `::${address}:`;
-  const { code, stdout } = await run([
-    ...CURL,
-    "-H",
-    `${ROLL_HEADER}: 1`,
-    ...(site ? ["-H", `Host: ${site}`] : []),
-    ...(isUrl ? ["--connect-to", target] : []),
-    ...ANSWER,
-    url,
-  ]);
-  const [status, lookup = "", peer] = stdout.slice(stdout.lastIndexOf("|") + 1).split(" ");
-  return {
-    checkedUrl: isUrl ? `${page} on ${address}` : url,
-    peer: code === 0 ? peer : undefined,
-    code,
-    status: code === 0 ? Number(status) : undefined,
-    header: new RegExp(`^${ROLL_HEADER}:(.*)`, "im").exec(stdout)?.[1],
-    isUnresolved: code === 6 || (code === 28 && !/[1-9]/.test(lookup)),
-  };
-}
-
-function judge({ checkedUrl, code, status }: Answer) {
-  const down = (seen: string) => ({ verdict: "down" as const, status, seen, remedy: "" });
-  const unclear = (seen: string, remedy: string) =>
-    ({ verdict: "unclear", status, seen, remedy }) as const;
-  if (status !== undefined) {
-    const seen = `${checkedUrl} answers ${status}`;
-    if (status >= 200 && status < 300) return { ...down(seen), verdict: "serves" as const };
-    if (status >= 500) return down(seen);
-    // A proxy answers so with or without its Tomcat.
-    if (status < 400 || status === 401 || status === 403)
-      return unclear(seen, "Exempt that path, or give site as an https URL.");
-    return unclear(seen, "Set site to the site's name, or page to a page that it has.");
+  async ask(host: string): Promise<HostState> {
+    return this.#judge(await this.#look(host));
   }
-  if (code === 7) return down(`${checkedUrl} accepts no connection`);
-  if (code === 28) return down(`${checkedUrl} does not answer in time`);
-  if (BROKEN_OFF.includes(code)) return down(`${checkedUrl} ends the connection without an answer`);
-  if (code === 6) return unclear(`the name in ${checkedUrl} cannot be resolved`, "Check hosts.");
-  if (code === NOT_FOUND) return unclear("curl is missing", "Install it on this machine.");
-  if (code === 60) {
-    const seen = `curl does not trust the certificate of ${checkedUrl}`;
-    return unclear(seen, "Check the name in site, or set CURL_CA_BUNDLE.");
+
+  async askAll(): Promise<HostState[]> {
+    const looks = await Promise.all([...this.#probes.keys()].map((host) => this.#look(host)));
+    return looks.map((look) => this.#judge(look));
   }
-  return unclear(`curl fails with exit code ${code} for ${checkedUrl}`, "Check hosts and page.");
+
+  /** Undefined unless an earlier look has found it. */
+  tomcatOn(host: string): HostTomcat | undefined {
+    return this.#probes.get(host)!.tomcat;
+  }
+
+  async #look(host: string): Promise<Look> {
+    const { route, port } = this.question;
+    const [probe, known] = [this.#probes.get(host)!, this.#webServers.get(host)!];
+    const inside = (route ?? this.#site.proxy) ? await probe.ask() : undefined;
+    const own = inside?.answers && stateOf(host, ...inside.answers);
+    if (own?.main.server) this.#owners.set(own.main.server, host);
+    this.#hasRemoteUsers ||= own?.main.usersFrom === "remote";
+    const isOpen = inside?.ports.includes(port) && !probe.tomcat?.ports.includes(port);
+    const mayMatter = (own?.verdict !== "down" || !probe.isSure) && !known.isBalancer;
+    const asksWeb = !own || known.decides || (isOpen && mayMatter && !known.isHidden);
+    return {
+      host,
+      inside,
+      own,
+      web: asksWeb ? await askWebServer(host, this.question) : undefined,
+    };
+  }
+
+  #judge(look: Look): HostState {
+    const { host, inside, own, web } = look;
+    const known = this.#webServers.get(host)!;
+    const owner = this.#owners.get(web?.main.server ?? "");
+    if (own && web) {
+      known.isHidden ??= web.status === undefined;
+      known.isBalancer ||= owner !== undefined && owner !== host;
+      known.leadsToTomcat ||= owner === host;
+      known.decides ||= web.hasFacts && owner === undefined && !this.#probes.get(host)!.isSure;
+      known.isBalancer ||= web.main.server !== undefined && owner === undefined && !known.decides;
+    }
+    const state = own && !known.decides ? (this.#webFailure(look) ?? own) : web!;
+    if (inside?.isProxyUp === false)
+      return down(state, `${this.#site.proxy} does not run on ${host}`);
+    // Without its Tomcat, a host's web server may answer anything, even for another host.
+    const isMisleading = state.verdict === "unclear" || (owner ?? host) !== host;
+    if (!own && inside && this.#owners.size > 0 && isMisleading) return stoppedState(host);
+    return state;
+  }
+
+  /** The state of a host whose Tomcat answers, but is of no use without its web server. */
+  #webFailure({ host, inside, own, web }: Look): HostState | undefined {
+    const { port } = this.question;
+    const known = this.#webServers.get(host)!;
+    if (own!.verdict === "down" || known.isBalancer || this.tomcatOn(host)!.ports.includes(port))
+      return undefined;
+    const failure = !inside!.ports.includes(port)
+      ? down(own!, `nothing listens on port ${port} of ${host}`)
+      : !known.isHidden && web && (web.status ?? 500) >= 500 && web;
+    known.hasWorked ||= !failure;
+    return failure && this.#needsWebServer(host) ? failure : undefined;
+  }
+
+  /** A web server that has worked must go on working. So must one whose like serves another host. */
+  #needsWebServer(host: string): boolean {
+    if (this.#webServers.get(host)!.hasWorked) return true;
+    if (this.#hasRemoteUsers || this.#site.proxy === "none") return false;
+    return [...this.#webServers.values()].some(({ leadsToTomcat }) => leadsToTomcat);
+  }
+}
+
+function down(state: HostState, seen: string): HostState {
+  return { ...state, verdict: "down", status: undefined, seen, remedy: "" };
 }
 
 /** Two hosts for which one server answers, such as a load balancer at an address that they share. */
@@ -180,9 +160,9 @@ export function situationAt(
   const serverOf = ({ host: name, verdict, main }: HostState): Server =>
     verdict === "serves"
       ? {
-          ...trafficOf(main),
           name,
           state: "serving",
+          ...trafficOf(main),
           checks: main.checks,
           checker: main.checker,
           balancer: main.balancer,

@@ -4,8 +4,9 @@ import { errorMessage } from "../errors.js";
 import { say } from "../host/changes.js";
 import { Stop, warn } from "../rollout/progress.js";
 import type { Site } from "../rollout/site-file.js";
-import { questionOf } from "../rollout/survey.js";
-import { survey } from "./turns.js";
+import { type HostState, questionOf } from "../rollout/web-probe.js";
+
+type Hosts = { survey(site: Site): Promise<HostState[]> };
 
 const POLL_MS = 1_000;
 const WAIT_MINUTES = 10;
@@ -78,22 +79,24 @@ ${SERVER_LINES}
 ${block(lines)}${notes.map((note) => `\n${note}\n`).join("")}`;
 }
 
-export async function uncheckedHosts(site: Site): Promise<string[]> {
-  const states = await survey(site);
+export async function uncheckedHosts(all: Hosts, site: Site): Promise<string[]> {
+  const states = await all.survey(site);
   return states.filter(({ main }) => main.checks !== "regular").map(({ host }) => host);
 }
 
-export async function awaitChecks(site: Site): Promise<void> {
-  const hosts = await awaitNone("Waiting for the health checks of", () => uncheckedHosts(site));
+export async function awaitChecks(all: Hosts, site: Site): Promise<void> {
+  const hosts = await awaitNone("Waiting for the health checks of", () =>
+    uncheckedHosts(all, site),
+  );
   if (hosts) fail(errorMessage("SM_SITE_NO_CHECKS", { hosts, minutes: WAIT_MINUTES }));
 }
 
 /** A balancer that still checks the route would drop each Tomcat that has lost it. */
-export async function awaitNoChecks(site: Site): Promise<void> {
+export async function awaitNoChecks(all: Hosts, site: Site): Promise<void> {
   const beganAtMs = performance.now();
   const checked = async (): Promise<string[]> => {
     const isEarly = performance.now() - beganAtMs < FIRST_CHECKS_MS;
-    return (await survey(site))
+    return (await all.survey(site))
       .filter(
         ({ hasFacts, main }) => hasFacts && (main.checks ?? (isEarly && "regular")) === "regular",
       )

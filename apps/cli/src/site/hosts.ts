@@ -1,13 +1,17 @@
 /** The hosts of a site during `setup`, `upgrade` or `remove`: logged in to, locked, and ready for steps. */
 import { errorMessage } from "../errors.js";
 import { say } from "../host/changes.js";
-import { tryLogin } from "../rollout/login.js";
+import { Host } from "../rollout/host.js";
 import { reportingEnd, Stop, warn, warnFrom } from "../rollout/progress.js";
+import type { Site } from "../rollout/site-file.js";
 import { type SiteLock, withSiteLock } from "../rollout/site-lock.js";
+import type { TurnRules } from "../rollout/site-watch.js";
 import type { Result } from "../rollout/ssh.js";
+import { Survey } from "../rollout/survey.js";
+import { Turns } from "../rollout/turns.js";
+import type { HostState } from "../rollout/web-probe.js";
 import { ownPackage, type Package } from "./own-package.js";
 import { AWAIT_EARLIER_STEP, HostProblem, reasonOf, RemoteStep } from "./remote-step.js";
-import { startAsRoot } from "./remote-step.js";
 import { whyNotBeside } from "./setup-checks.js";
 import type { Machine } from "./steps/machine-facts.js";
 import { STAGE, type Staged } from "./stage.js";
@@ -44,7 +48,7 @@ export function withHosts(
     async () => {
       say(`Checking ${names.join(" ")}`);
       await hosts.logIn();
-      await withSiteLock(hosts.names, verb, locked);
+      await withSiteLock(hosts.usable, verb, locked);
     },
     () => warn(hosts.hasBegun ? AGAIN : UNCHANGED),
   );
@@ -52,6 +56,9 @@ export function withHosts(
 
 export class Hosts {
   readonly own: Package;
+  readonly #hosts: ReadonlyMap<string, Host>;
+  /** A survey remembers where each Tomcat listens. */
+  readonly #surveys = new Map<string, Survey>();
   #names: readonly string[];
   #staged: readonly string[] = [];
   readonly #problems: { readonly host: string | undefined; readonly text: string }[] = [];
@@ -60,6 +67,7 @@ export class Hosts {
   #hasBegun = false;
 
   constructor(names: readonly string[], own: Package) {
+    this.#hosts = new Map(names.map((name) => [name, new Host(name)]));
     this.#names = names;
     this.own = own;
   }
@@ -78,12 +86,33 @@ export class Hosts {
     return this.#hasBegun;
   }
 
+  host(name: string): Host {
+    return this.#hosts.get(name)!;
+  }
+
+  /** The hosts that can still be checked, with their connections. */
+  get usable(): Host[] {
+    return this.#names.map((name) => this.host(name));
+  }
+
+  /** Asks each host that can still be checked whether it serves. */
+  survey(site: Site): Promise<HostState[]> {
+    return this.#surveyFor(site).askAll();
+  }
+
+  /** The loop for a step that restarts Tomcat. */
+  turns(site: Site, rules: Omit<TurnRules, "work"> = {}): Turns {
+    const locked = { hosts: this.usable, lock: this.#lock!, survey: this.#surveyFor(site) };
+    return new Turns(locked, site, { ...rules, work: "restart" });
+  }
+
   /** Runs nothing on the hosts, so it triggers no forced command. ssh may ask questions. */
   async logIn(): Promise<void> {
     for (const host of this.#names) {
-      const login = await tryLogin(host);
+      const login = await this.host(host).logIn();
       if (login.kind === "failed") this.#refuseLogin(host, reasonOf(login.result));
       if (login.kind === "forced") this.#refuseLogin(host, "the key has a forced command");
+      if (!this.#names.includes(host)) await this.host(host).close();
     }
     if (this.#names.length === 0) this.requireNoProblem();
   }
@@ -100,7 +129,7 @@ export class Hosts {
   async stage(staged: Staged, from: Package): Promise<void> {
     const copy = async (host: string): Promise<void> => {
       const asRoot = (script: string, input?: Buffer): Promise<Result> => {
-        const ssh = startAsRoot(host, script);
+        const ssh = this.host(host).startAsRoot(script);
         ssh.child.stdin!.end(input);
         return ssh.result;
       };
@@ -161,7 +190,7 @@ export class Hosts {
     name: Name,
     plan: Parameters<Steps[Name]>[0],
   ): Promise<Awaited<ReturnType<Steps[Name]>>> {
-    const step = new RemoteStep(host, name, plan);
+    const step = new RemoteStep(this.host(host), name, plan);
     const value = await step.next<Awaited<ReturnType<Steps[Name]>>>();
     await step.end();
     return value;
@@ -180,11 +209,19 @@ export class Hosts {
   /** Removes the copies. One that stays is replaced by the next run. */
   async close(): Promise<void> {
     const removals = this.#staged.map((host) => {
-      const ssh = startAsRoot(host, `${AWAIT_EARLIER_STEP}; rm -rf ${STAGE}`);
+      const ssh = this.host(host).startAsRoot(`${AWAIT_EARLIER_STEP}; rm -rf ${STAGE}`);
       ssh.child.stdin!.end();
       return ssh.result;
     });
     await Promise.all(removals);
+  }
+
+  /** These commands have sudo wherever the account is not root. */
+  #surveyFor(site: Site): Survey {
+    const key = JSON.stringify([site, this.#names]);
+    if (!this.#surveys.has(key))
+      this.#surveys.set(key, new Survey(this.usable, { ...site, sudo: true }));
+    return this.#surveys.get(key)!;
   }
 
   #refuseLogin(host: string, reason: string): void {

@@ -19,7 +19,9 @@ export async function findAddresses(
   hosts: Hosts,
   machines: ReadonlyMap<string, Machine>,
 ): Promise<Map<string, string>> {
-  const steps = new Map(hosts.names.map((host) => [host, new RemoteStep(host, "listen", host)]));
+  const steps = new Map(
+    hosts.names.map((host) => [host, new RemoteStep(hosts.host(host), "listen", host)]),
+  );
   try {
     const aheadMs = await hosts.check(async (host) => {
       const { nowMs } = await steps.get(host)!.next<Listening>();

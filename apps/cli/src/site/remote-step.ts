@@ -2,19 +2,17 @@
 import { createInterface } from "node:readline";
 import { errorMessage } from "../errors.js";
 import { say } from "../host/changes.js";
-import { BRIEF, causeOf, quoted, type Result, start, type Started } from "../rollout/ssh.js";
+import { afterMark, type Host } from "../rollout/host.js";
+import { STEP_UNIT as UNIT } from "../rollout/proxy-script.js";
+import { causeOf, quoted, type Result, type Started } from "../rollout/ssh.js";
 import { isAdminPath } from "../tomcat/local/application.js";
 import { MARK, type Message, programOf, STEP_VARIABLE } from "./stage.js";
-
-const UNIT = "session-mesh-step";
 
 /** The step of an interrupted run goes on by itself, and must end first. */
 export const AWAIT_EARLIER_STEP: string = `until [ "$(systemctl show -p ActiveState --value ${UNIT})" = inactive ]; do sleep 1; done`;
 
 /** Covers an installation and Tomcat's start. */
 const RECOVERY_SECONDS = 900;
-
-const AS_ROOT = 'if [ "$(id -u)" = 0 ]; then exec sh -c "$0"; fi; exec sudo -n sh -c "$0"';
 
 /** A problem of one host. Its message has a remedy. */
 export class HostProblem extends Error {
@@ -24,15 +22,6 @@ export class HostProblem extends Error {
     super(message);
     this.host = host;
   }
-}
-
-/** A terminal would echo the input, which can be the join token. */
-export function startAsRoot(host: string, script: string): Started {
-  const line = `sh -c ${quoted(AS_ROOT)} ${quoted(`PATH=$PATH:/usr/sbin:/sbin; ${script}`)}`;
-  const started = start(["ssh", "-T", ...BRIEF, host, line], "nothing", "pipe");
-  // The result tells why the input was not read.
-  started.child.stdin!.on("error", () => {});
-  return started;
 }
 
 /** What ssh or the host has said last, and what that means. */
@@ -49,7 +38,7 @@ export class RemoteStep {
   /** A login script may print anything before. */
   #hasBegun = false;
 
-  constructor(host: string, name: string, plan: unknown) {
+  constructor(host: Host, name: string, plan: unknown) {
     const program = (step: string) => `/usr/bin/env ${STEP_VARIABLE}=${step} ${programOf("own")}`;
     const words = [
       `exec systemd-run --quiet --pipe --wait --collect --unit=${UNIT}`,
@@ -57,8 +46,8 @@ export class RemoteStep {
       `-p KillMode=process -p TimeoutStopSec=${RECOVERY_SECONDS}`,
       `-p ${quoted(`ExecStopPost=${program("recover")}`)} ${program(name)}`,
     ];
-    [this.#host, this.#name] = [host, name];
-    this.#ssh = startAsRoot(host, `${AWAIT_EARLIER_STEP}; ${words.join(" ")}`);
+    [this.#host, this.#name] = [host.name, name];
+    this.#ssh = host.startAsRoot(`${AWAIT_EARLIER_STEP}; ${words.join(" ")}`);
     const lines = createInterface({ input: this.#ssh.child.stdout! });
     void this.#ssh.result.then(() => lines.close());
     this.#lines = lines[Symbol.asyncIterator]();
@@ -73,12 +62,13 @@ export class RemoteStep {
   async next<Value>(): Promise<Value> {
     for (let each = await this.#lines.next(); !each.done; each = await this.#lines.next()) {
       const line = each.value;
-      if (!line.startsWith(MARK)) {
+      const json = afterMark(line, MARK);
+      if (json === undefined) {
         const shown = this.#hasBegun && shownOf(line);
         if (shown) say(`${this.#host}: ${shown}`);
         continue;
       }
-      const message = parse(line.slice(MARK.length));
+      const message = parse(json);
       this.#hasBegun = true;
       if (message && "value" in message) return message.value as Value;
       if (message && "error" in message) {

@@ -9,7 +9,6 @@ import { withHosts } from "./hosts.js";
 import { forgetSite } from "./saved-site.js";
 import { unlistedNodes } from "./setup-checks.js";
 import { machineId } from "./steps/machine-facts.js";
-import { awaitReturn, requireClearance } from "./turns.js";
 
 export function removeFromSite(flags: Given<"remove">): Promise<void> {
   const site = loadSite(SITE_FILE, { ...flags, hosts: flags.hosts?.join(" ") });
@@ -37,15 +36,13 @@ export function removeFromSite(flags: Given<"remove">): Promise<void> {
     }
     if (flags.dryRun) return say("Nothing was changed.");
 
-    await awaitNoChecks(site);
+    await awaitNoChecks(hosts, site);
     const plain = new Set(site.hosts.filter((host) => !turns.includes(host)));
-    const rules = { plain, holdsRequests: true };
-    for (const [at, host] of turns.entries()) {
-      const before = await requireClearance(site, host, turns.slice(at + 1), rules);
-      await hosts.change(host, "disconnect", { discardSessions, port: site.port, wait: site.wait });
-      plain.add(host);
-      if (before.own.verdict === "serves") await awaitReturn(site, before, rules);
-    }
+    const rules = { plain, holdsRequests: true, mayStayDown: true };
+    await hosts.turns(site, rules).run(turns, async ({ name }) => {
+      await hosts.change(name, "disconnect", { discardSessions, port: site.port, wait: site.wait });
+      plain.add(name);
+    });
     for (const host of site.hosts) await hosts.change(host, "uninstall", !isHere(host));
     forgetSite();
     say("\nDone. Give HAProxy the backend that it had before the setup, with its sticky sessions.");

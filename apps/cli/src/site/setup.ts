@@ -8,6 +8,7 @@ import { say } from "../host/changes.js";
 import { SITE_FILE, TOKEN_FILE } from "../host/layout.js";
 import { ask, canAsk } from "../machine/input.js";
 import { loadSite, type Site } from "../rollout/site-file.js";
+import { askWebServer, type HostState, questionOf } from "../rollout/web-probe.js";
 import { amount } from "../tomcat/keep/adoption.js";
 import { awaitChecks, type Check, checkText, holdText, uncheckedHosts } from "./balancer.js";
 import { type Hosts, withHosts } from "./hosts.js";
@@ -16,7 +17,6 @@ import { savedHosts, saveSite } from "./saved-site.js";
 import { applicationProblems, checkOf, mainApps } from "./setup-checks.js";
 import { waysToAsk } from "./setup-checks.js";
 import type { HostFacts, TomcatToConnect } from "./steps/inspect.js";
-import { awaitReturn, requireClearance, survey } from "./turns.js";
 
 type Flags = Given<"setup">;
 
@@ -54,11 +54,11 @@ export function setUpSite(flags: Flags): Promise<void> {
     await startSidecars(hosts, plan);
     await connectTomcats(hosts, plan, flags, isHeld);
     const laterFlags = saveSite(plan.site);
-    if ((await uncheckedHosts(plan.site)).length > 0) {
+    if ((await uncheckedHosts(hosts, plan.site)).length > 0) {
       say(
         `\nAll Tomcats are connected.\n${checkText(plan.site, plan.check)}\nThen reload HAProxy.`,
       );
-      await awaitChecks(plan.site);
+      await awaitChecks(hosts, plan.site);
     }
     for (const [host, seconds] of await hosts.check((each) => hosts.ask(each, "slowChecks", null)))
       if (seconds) hosts.addProblem(host, errorMessage("SM_SITE_SLOW_CHECKS", { seconds }));
@@ -97,6 +97,9 @@ async function checkEverything(hosts: Hosts, given: Site, flags: Flags): Promise
   return { site, check, all };
 }
 
+const askApaches = ({ names }: Hosts, site: Site): Promise<HostState[]> =>
+  Promise.all(names.map((host) => askWebServer(host, questionOf(site))));
+
 /** Later commands ask each host from this machine, so one way must lead to all of them. */
 async function withWayToAsk(
   hosts: Hosts,
@@ -106,9 +109,9 @@ async function withWayToAsk(
   const found = waysToAsk(facts);
   const isSettled =
     site.site ?? site.port ?? [...facts.values()].some((it) => it.tomcat?.isChecked);
-  let silent: Awaited<ReturnType<typeof survey>> | undefined;
+  let silent: HostState[] | undefined;
   for (const way of isSettled || found.length === 0 ? [{}] : found) {
-    const states = await survey({ ...site, ...way, hosts: hosts.names });
+    const states = await askApaches(hosts, { ...site, ...way });
     const unanswered = states.filter(({ status }) => status === undefined);
     if (unanswered.length === 0) return { ...site, ...way };
     silent ??= unanswered;
@@ -163,7 +166,7 @@ async function startSidecars(hosts: Hosts, { site, all }: Plan): Promise<void> {
     if (ports) await hosts.change(name, "route", tomcat.base);
   });
   hosts.requireNoProblem();
-  for (const { host, status, seen } of await survey(site)) {
+  for (const { host, status, seen } of await askApaches(hosts, site)) {
     const tried = byName.get(host)!.ports?.flatMap(({ statuses }) => statuses) ?? [];
     const isOpen = [200, ...tried].some((each) => each === status);
     if (!isOpen) hosts.addProblem(host, errorMessage("SM_SITE_CANNOT_ASK", { seen }));
@@ -185,9 +188,8 @@ async function connectTomcats(
   const turns = all.filter(({ tomcat }) => !tomcat.isConnected);
   const plain = new Set(turns.map(({ name }) => name));
   const rules = { plain, holdsRequests: isHeld };
-  for (const [at, { name, tomcat }] of turns.entries()) {
-    const later = turns.slice(at + 1).map((each) => each.name);
-    const before = await requireClearance(site, name, later, rules);
+  await hosts.turns(site, rules).run([...plain], async ({ name }) => {
+    const { tomcat } = turns.find((each) => each.name === name)!;
     await hosts.change(name, "connect", {
       base: tomcat.base,
       machines: all.length,
@@ -197,6 +199,5 @@ async function connectTomcats(
       wait: site.wait,
     });
     plain.delete(name);
-    await awaitReturn(site, before, rules);
-  }
+  });
 }

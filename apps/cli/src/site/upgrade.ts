@@ -3,14 +3,12 @@ import type { Given } from "../commands/table.js";
 import { errorMessage } from "../errors.js";
 import { say } from "../host/changes.js";
 import { SITE_FILE } from "../host/layout.js";
+import type { Host } from "../rollout/host.js";
 import { loadSite } from "../rollout/site-file.js";
 import { withHosts } from "./hosts.js";
 import { readPackage } from "./own-package.js";
 import { unlistedNodes, versionBetween } from "./setup-checks.js";
 import { machineId } from "./steps/machine-facts.js";
-import { awaitReturn, requireClearance, requireNoSpread, survey } from "./turns.js";
-
-const RULES = { plain: new Set<string>(), holdsRequests: false };
 
 export function upgradeSite(flags: Given<"upgrade">): Promise<void> {
   const site = loadSite(SITE_FILE, { ...flags, hosts: flags.hosts?.join(" ") });
@@ -27,31 +25,35 @@ export function upgradeSite(flags: Given<"upgrade">): Promise<void> {
     }
     hosts.requireNoProblem();
 
-    const down = (await survey(site)).filter((it) => it.verdict !== "serves").map((it) => it.host);
+    const down = (await hosts.survey(site))
+      .filter((it) => it.verdict !== "serves")
+      .map((it) => it.host);
     // A host that is down has no users. An older package takes this command from its own machine.
     const rank = (host: string): number =>
       down.includes(host) ? 0 : 1 + Number(machines.get(host)!.id === machineId());
-    const turns = site.hosts
+    const names = site.hosts
       .filter((it) => !facts.get(it)!.isCurrent)
       .sort((a, b) => rank(a) - rank(b));
-    await requireNoSpread(site, turns);
-    if (turns.length > 0) await requireClearance(site, turns[0]!, turns.slice(1), RULES);
+    const turns = hosts.turns(site, { override: "name one host at a time with --hosts" });
+    await turns.watch.requireNoSpread(names);
+    await turns.check(names);
     say(`No problem found. The package has version ${version}.`);
     for (const host of site.hosts) {
       const step = `has ${facts.get(host)!.versions[0]}, and will restart Tomcat with this package`;
-      say(`${host}: ${turns.includes(host) ? step : "has this package already"}.`);
+      say(`${host}: ${names.includes(host) ? step : "has this package already"}.`);
     }
     if (site.hosts.length === 1) say(`Warning: with one host, its users may be interrupted.`);
     const unlisted = unlistedNodes(machines);
     if (unlisted) say(`Warning: not in hosts, and not upgraded: ${unlisted}`);
     if (flags.dryRun) return say("Nothing was changed.");
 
-    for (const [at, host] of turns.entries()) {
-      const before = await requireClearance(site, host, turns.slice(at + 1), RULES);
-      await hosts.change(host, "upgrade", null);
-      await awaitReturn(site, before, RULES);
-      say(`${host}: serves with ${version}.`);
-    }
+    const upgrade = async ({ name }: Host) => {
+      await hosts.change(name, "upgrade", null);
+      say(`${name}: has ${version}.`);
+      return facts.get(name);
+    };
+    const awaitLock = ({ name }: Host) => hosts.ask(name, "awaitPackageLock", "next");
+    await turns.run(names, upgrade, awaitLock);
     say(`Done. All hosts have ${version}.`);
   });
 }

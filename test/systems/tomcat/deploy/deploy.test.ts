@@ -137,7 +137,11 @@ describe.skipIf(missing).each(RELEASES)(
       const releases = { previous: { name: from }, current: { name: to } };
       expect(await history()).toMatchObject({ ...releases, isUndone: false });
       const [, back = ""] = /^To go back: session-mesh tomcat (.*) --tomcat /m.exec(output) ?? [];
-      expect(await machine.run(...back.split(" "))).toMatch(/^exit 0.*serves/s);
+      const wayBack = await machine.run(...back.split(" "));
+      expect(wayBack).toMatch(
+        new RegExp(`^exit 0.*The earlier release ${from} of /shop serves`, "s"),
+      );
+      expect(wayBack).not.toContain("To go back");
       expect(await history()).toMatchObject({ current: { name: from }, isUndone: true });
       const env = { ...process.env, SESSION_MESH_CONTROL_DIR: join(machine.base, "../control") };
       const status = new Program(process.execPath, [...BUILT, "status"], { env });

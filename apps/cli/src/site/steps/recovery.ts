@@ -7,6 +7,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { say, writeWhole } from "../../host/changes.js";
+import { dependentsOf, startAgain } from "../../host/dependents.js";
 import { query, run } from "../../host/system.js";
 import { UNIT } from "../../host/unit.js";
 import { currentTomcat } from "../../tomcat/local/running-tomcat.js";
@@ -39,6 +40,8 @@ export interface Change {
   readonly hasStoppedApache?: boolean;
   /** A plain Tomcat saves its sessions, and ends by itself, while its unit is still active. */
   readonly isSaving?: boolean;
+  /** The running units that systemd stops with these Tomcats. */
+  readonly dependents?: readonly string[];
 }
 
 const readNote = (): Change => JSON.parse(readFileSync(NOTE, "utf8")) as Change;
@@ -47,7 +50,7 @@ const writeNote = (change: Change): void =>
   writeWhole(NOTE, JSON.stringify(change), { uid: 0, gid: 0, mode: 0o600 });
 
 export async function guarded(change: Change, work: () => Promise<void>): Promise<void> {
-  writeNote(change);
+  writeNote({ ...change, dependents: dependentsOf(change.tomcats.map(({ unit }) => unit)) });
   try {
     await work();
   } finally {
@@ -84,6 +87,7 @@ export async function recover(): Promise<void> {
     const started = change.tomcats.filter(({ mustRun }) => mustRun);
     // A Tomcat that fails to start is reported by the command, which waits for it.
     for (const { unit } of started) query("systemctl", "start", "--", unit);
+    startAgain(change.dependents ?? []);
     if (change.hasStoppedApache) await startApache(started);
     endOverrides();
     rmSync(NOTE);

@@ -7,7 +7,7 @@ import { connect, slowChecks, startSidecar } from "./connect.js";
 import { disconnect, inspectRemoval, uninstall } from "./disconnect.js";
 import { inspect } from "./inspect.js";
 import { describe } from "./machine-facts.js";
-import { installPackage } from "./package.js";
+import { awaitPackageLock, installPackage } from "./package.js";
 import { recover } from "./recovery.js";
 import { standIn } from "./stand-in.js";
 import { inspectUpgrade, upgrade } from "./upgrade-host.js";
@@ -22,6 +22,7 @@ export interface Steps {
   connect: typeof connect;
   slowChecks(plan: null): ReturnType<typeof slowChecks>;
   inspectUpgrade(plan: null): ReturnType<typeof inspectUpgrade>;
+  awaitPackageLock: typeof awaitPackageLock;
   upgrade(plan: null): Promise<void>;
   inspectRemoval: typeof inspectRemoval;
   disconnect: typeof disconnect;
@@ -37,6 +38,7 @@ const STEPS: Steps = {
   connect,
   slowChecks,
   inspectUpgrade,
+  awaitPackageLock,
   upgrade,
   inspectRemoval,
   disconnect,

@@ -5,6 +5,7 @@ import { hasContent, say } from "../../host/changes.js";
 import { setupError } from "../../host/setup-error.js";
 import { run } from "../../host/system.js";
 import { findVersion } from "../../tomcat/local/find.js";
+import { awaitSlowBalancer } from "../../tomcat/release/leave.js";
 import { programOf, STAGE } from "../stage.js";
 import { isActive } from "./apache-route.js";
 import { connectedBases, requireUnit, sidecarReport } from "./machine-facts.js";
@@ -17,6 +18,8 @@ interface UpgradeFacts {
   /** Those of its package, its running sidecar and its Tomcats' jars. */
   readonly versions: readonly string[];
   readonly isCurrent: boolean;
+  /** A jar of 0.21 tells it only to its sidecar. */
+  readonly checkIntervalMs: number | undefined;
 }
 
 export async function inspectUpgrade(): Promise<UpgradeFacts> {
@@ -37,6 +40,7 @@ export async function inspectUpgrade(): Promise<UpgradeFacts> {
   return {
     versions: [known, ...running].filter((each): each is string => /^\d+\.\d+/.test(each ?? "")),
     isCurrent: serves && isInstalled("next") && !runsOldProgram() && bases.every(hasJar),
+    checkIntervalMs: report?.applications?.find((it) => it.checkIntervalMs)?.checkIntervalMs,
   };
 }
 
@@ -48,8 +52,13 @@ export async function upgrade(): Promise<void> {
   const isDown = !all.some(({ unit }) => isActive(unit));
   const tomcats = all.map((each) => ({ ...each, mustRun: isDown || isActive(each.unit) }));
   return guarded({ kind: "upgrade", tomcats }, async () => {
-    say("Stopping Tomcat");
     for (const { unit } of tomcats) allowDrain(unit);
-    run("systemctl", "stop", "--", ...tomcats.map(({ unit }) => unit));
+    const notices = await Promise.all(tomcats.map(({ base }) => awaitSlowBalancer(base)));
+    try {
+      say("Stopping Tomcat");
+      run("systemctl", "stop", "--", ...tomcats.map(({ unit }) => unit));
+    } finally {
+      for (const end of notices) end();
+    }
   });
 }

@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { dependentsOf, startAgain } from "../../host/dependents.js";
 import { setupError } from "../../host/setup-error.js";
 import { hasSystemd, query, run } from "../../host/system.js";
 
@@ -88,7 +89,13 @@ export async function stopTomcat(
 /** Returns the function that starts this running Tomcat again once it has ended. */
 export function starterOf(processes: readonly TomcatProcess[]): () => void {
   const unit = processes.map(unitOf).find(Boolean);
-  if (unit) return () => void run("systemctl", "start", unit);
+  if (unit) {
+    const dependents = dependentsOf([unit]);
+    return () => {
+      run("systemctl", "start", unit);
+      startAgain(dependents);
+    };
+  }
   const parent = parentOf(processes);
   if (!parent) return () => {};
   const launch = launchOf(parent);

@@ -26,6 +26,7 @@ import {
   type Tomcat,
   WAIT_SECONDS,
 } from "./war-replacement.js";
+import { releaseNameOf } from "./release-name.js";
 import { findRunningTomcat } from "../local/running-tomcat.js";
 import type { CheckResult } from "./check-process.js";
 import { askClusterState, mayTakeOut } from "./clearance.js";
@@ -81,7 +82,9 @@ async function deployAndRecord(file: string, flags: DeployFlags, outcome: Outcom
   }
   // The `deploy` of 0.20 reads this line.
   say(`SHA-256 of the WAR: ${outcome.sha256}`);
-  sayRollbackCommand(app, keepPrevious(app, layout.war), flags);
+  const previous = keepPrevious(app, layout.war);
+  // After a rollback, that is the release which was not wanted.
+  if (!isWayBack) sayRollbackCommand(app, previous, flags);
   await judge?.afterDeploy().finally(() => (outcome.failsUsers = judge.hasRejected));
   const cluster = await askClusterState(app).catch(() => undefined);
   if (!cluster) return;
@@ -167,7 +170,16 @@ async function deploy(
   const isExposedToUsers = app.current !== undefined && !isShielded;
   const known = { app: app.name, page, flags, holdsRequests, isExposedToUsers, lastStartMs };
   const noticeMs = isShielded ? (app.facts?.noticeMs ?? 0) : 0;
-  const plan = { ...known, noticeMs, judge: attempt.judge, beforeChange, onChange, askIsLast };
+  const earlierRelease = attempt.isWayBack ? releaseNameOf(war) : undefined;
+  const plan = {
+    ...known,
+    earlierRelease,
+    noticeMs,
+    judge: attempt.judge,
+    beforeChange,
+    onChange,
+    askIsLast,
+  };
   // What this command unpacks gets the permissions that Tomcat would give it.
   process.umask(app.tomcat.launch.umask);
   const files = new ReleaseFiles(layout, war, isResumed);

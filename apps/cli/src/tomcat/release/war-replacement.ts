@@ -66,6 +66,8 @@ export interface Tomcat {
 /** What is known before the replacement. */
 export interface Plan {
   readonly app: string;
+  /** The name of the WAR's release, if it is the one that an earlier deploy has replaced. */
+  readonly earlierRelease?: string | undefined;
   readonly page: Page;
   readonly flags: ReplacementFlags;
   /** Whether requests will wait in this Tomcat while the release starts, for lack of health checks. */
@@ -129,10 +131,12 @@ export class WarReplacement {
     this.#printBackups();
     if (kind !== "fails") {
       for (const line of this.#files.commit()) this.#say(line);
+      const { earlierRelease } = this.#plan;
+      const release = earlierRelease ? `earlier release ${earlierRelease}` : "new release";
       return this.#say(
         kind === "works"
-          ? `The new release of ${app} serves.`
-          : `The new release of ${app} has started, but no page was seen to work: ${reason}. Name one with --path.`,
+          ? `The ${release} of ${app} serves.`
+          : `The ${release} of ${app} has started, but no page was seen to work: ${reason}. Name one with --path.`,
       );
     }
     await this.#tomcat.sleep(SETTLE_MS);
