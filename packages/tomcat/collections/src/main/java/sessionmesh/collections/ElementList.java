@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -134,21 +133,11 @@ abstract class ElementList<E> extends AbstractSequentialList<E> {
   public List<E> subList(int from, int to) {
     Set<String> names = new HashSet<>();
     for (Element each : listed().subList(from, to)) names.add(each.keyName);
-    return new Part(
-        () -> {
-          List<Element> found = new ArrayList<>(listed());
-          found.removeIf(each -> !names.contains(each.keyName));
-          return found;
-        });
+    return new Part(names);
   }
 
   public List<E> reversed() {
-    return new Part(
-        () -> {
-          List<Element> found = new ArrayList<>(listed());
-          Collections.reverse(found);
-          return found;
-        });
+    return new Reversed();
   }
 
   @Override
@@ -165,12 +154,11 @@ abstract class ElementList<E> extends AbstractSequentialList<E> {
     return new UnsupportedOperationException(problem.message(elements().name));
   }
 
-  /** A view of some of this list's elements, or of all in another order. */
   private final class Part extends ElementList<E> {
-    private final Supplier<List<Element>> selection;
+    private final Set<String> keyNames;
 
-    Part(Supplier<List<Element>> selection) {
-      this.selection = selection;
+    Part(Set<String> keyNames) {
+      this.keyNames = keyNames;
     }
 
     @Override
@@ -180,7 +168,28 @@ abstract class ElementList<E> extends AbstractSequentialList<E> {
 
     @Override
     List<Element> listed() {
-      return selection.get();
+      List<Element> found = new ArrayList<>(ElementList.this.listed());
+      found.removeIf(each -> !keyNames.contains(each.keyName));
+      return found;
+    }
+  }
+
+  private final class Reversed extends ElementList<E> {
+    @Override
+    Elements elements() {
+      return ElementList.this.elements();
+    }
+
+    @Override
+    List<Element> listed() {
+      List<Element> found = new ArrayList<>(ElementList.this.listed());
+      Collections.reverse(found);
+      return found;
+    }
+
+    @Override
+    public List<E> reversed() {
+      return ElementList.this;
     }
   }
 

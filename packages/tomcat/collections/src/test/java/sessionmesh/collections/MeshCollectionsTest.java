@@ -2,6 +2,7 @@ package sessionmesh.collections;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -260,6 +261,7 @@ class MeshCollectionsTest {
     Collections.addAll(cart, "tea", "jam", "honey");
     ElementList<String> list = (ElementList<String>) cart;
     assertEquals(List.of("honey", "jam", "tea"), list.reversed());
+    assertSame(list, ((ElementList<String>) list.reversed()).reversed());
     assertEquals(List.of("tea", "honey"), List.of(list.getFirst(), list.getLast()));
     assertEquals(List.of("honey", "tea"), List.of(list.removeLast(), list.removeFirst()));
     assertEquals("jam", list.removeLast());
