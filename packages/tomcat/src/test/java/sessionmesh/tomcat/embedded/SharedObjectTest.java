@@ -87,6 +87,13 @@ class SharedObjectTest {
   }
 
   @Test
+  void changeThroughTheHolderIsReported() throws Exception {
+    link();
+    server.use(user, session -> ((Bean) bean(session, "cart").other).count++);
+    assertEquals(List.of("user in cart"), warned());
+  }
+
+  @Test
   void elementOfAnUnchangedListThatBecomesAnAttributeIsReported() throws Exception {
     server.set(user, "orders", new ArrayList<>(List.of(new Bean())));
     server.use(

@@ -4,6 +4,7 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import sessionmesh.tomcat.internal.report.CollectionNames;
 import sessionmesh.tomcat.internal.report.Warnings;
@@ -69,6 +70,7 @@ public final class SharedValues {
                 .collect(Collectors.toList());
     Set<Object> held =
         stream.writtenAmong(candidates.stream().map(it -> it.value).collect(Collectors.toList()));
+    if (!held.isEmpty()) holder.hasHeld = true;
     for (Attribute each : candidates) {
       if (held.contains(each.value)) each.holder = holder;
       else if (each.holder == holder) each.holder = null;
@@ -85,15 +87,32 @@ public final class SharedValues {
     return found;
   }
 
-  /** Call it when the snapshots are filled. */
-  void warnOfChanges(Warnings warnings) {
+  /**
+   * Call it when the snapshots are filled.
+   *
+   * @param hasChanged whether a value that this save has not serialized has changed
+   */
+  void warnOfChanges(Warnings warnings, Predicate<Attribute> hasChanged) {
     for (Snapshot each : snapshots) {
       Attribute changed = each.attribute;
-      Attribute holder = changed.holder;
-      if (holder == null || each.kind != Snapshot.Kind.VALUE) continue;
+      if (each.kind != Snapshot.Kind.VALUE || (changed.holder == null && !changed.hasHeld))
+        continue;
       if (isNew(changed) || !each.isChanged()) continue;
-      if (content.liveAttributes().contains(holder))
-        warnings.onSharedObject(changed.name, holder.name);
+      warn(warnings, changed);
+      // The request may have changed the other object through this one.
+      for (Attribute held : content.liveAttributes()) {
+        if (held.holder == changed && hasChanged.test(held)) warn(warnings, held);
+      }
     }
+  }
+
+  private void warn(Warnings warnings, Attribute changed) {
+    Attribute holder = changed.holder;
+    changed.holder = null;
+    if (holder == null) return;
+    // Two attributes that refer to each other get one warning.
+    if (holder.holder == changed) holder.holder = null;
+    if (content.liveAttributes().contains(holder))
+      warnings.onSharedObject(changed.name, holder.name);
   }
 }

@@ -2,6 +2,7 @@ package sessionmesh.tomcat.internal.keep;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -21,13 +22,8 @@ final class Constants {
   private static final Pattern JDK_FIXED_COLLECTION =
       Pattern.compile("java\\.util\\.(ImmutableCollections\\$|Collections\\$Singleton).*");
 
-  private static final ClassValue<Boolean> HAS_ONLY_CONSTANT_FIELDS =
-      new ClassValue<Boolean>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-          return hasOnlyConstantFields(type);
-        }
-      };
+  /** A value with deeper parts, or with a cycle, counts as changeable. */
+  private static final int DEPTH_MAX = 4;
 
   /** The values that are an attribute of several sessions, and so belong to the application. */
   private final Set<Object> common = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -45,38 +41,35 @@ final class Constants {
   }
 
   boolean contains(Object value) {
-    return common.contains(value) || cannotChange(value);
+    return common.contains(value) || cannotChange(value, 0);
   }
 
-  private static boolean cannotChange(Object value) {
+  private static boolean cannotChange(Object value, int depth) {
+    if (value == null || AttributeCodec.isImmutable(value)) return true;
     String name = value.getClass().getName();
-    if (AttributeCodec.isImmutable(value) || JDK_CONSTANT.matcher(name).matches()) return true;
-    if (!JDK_FIXED_COLLECTION.matcher(name).matches())
-      return HAS_ONLY_CONSTANT_FIELDS.get(value.getClass());
-    Iterable<?> elements =
-        value instanceof Map ? ((Map<?, ?>) value).values() : (Iterable<?>) value;
-    for (Object each : elements) {
-      if (each != null && !cannotChange(each)) return false;
-    }
-    return true;
+    if (JDK_CONSTANT.matcher(name).matches()) return true;
+    if (depth == DEPTH_MAX) return false;
+    if (!JDK_FIXED_COLLECTION.matcher(name).matches()) return hasConstantFields(value, depth);
+    Collection<?> parts =
+        value instanceof Map ? ((Map<?, ?>) value).values() : (Collection<?>) value;
+    return parts.stream().allMatch(each -> cannotChange(each, depth + 1));
   }
 
-  private static boolean hasOnlyConstantFields(Class<?> type) {
-    if (type.isArray()) return false;
+  private static boolean hasConstantFields(Object value, int depth) {
+    if (value.getClass().isArray()) return false;
     try {
-      for (Field each : type.getDeclaredFields()) {
-        if (Modifier.isStatic(each.getModifiers())) continue;
-        if (!Modifier.isFinal(each.getModifiers()) || !isConstantType(each.getType())) return false;
+      for (Class<?> type = value.getClass(); type != null; type = type.getSuperclass()) {
+        for (Field each : type.getDeclaredFields()) {
+          if (Modifier.isStatic(each.getModifiers())) continue;
+          // Reflective access to the JDK's own classes logs a warning.
+          if (!Modifier.isFinal(each.getModifiers()) || type.getClassLoader() == null) return false;
+          each.setAccessible(true);
+          if (!cannotChange(each.get(value), depth + 1)) return false;
+        }
       }
-    } catch (LinkageError missingClass) {
+      return true;
+    } catch (IllegalAccessException | RuntimeException | LinkageError unreadable) {
       return false;
     }
-    return type.getSuperclass() == null || hasOnlyConstantFields(type.getSuperclass());
-  }
-
-  private static boolean isConstantType(Class<?> type) {
-    return type.isPrimitive()
-        || AttributeCodec.isImmutableType(type)
-        || JDK_CONSTANT.matcher(type.getName()).matches();
   }
 }

@@ -151,11 +151,6 @@ public final class AttributeCodec {
     return value instanceof Enum || IMMUTABLE_TYPES.contains(value.getClass());
   }
 
-  /** Whether each value of a field of this type is {@link #isImmutable immutable}. */
-  public static boolean isImmutableType(Class<?> type) {
-    return type.isEnum() || IMMUTABLE_TYPES.contains(type);
-  }
-
   /** Whether the value's own class is allowed. Nested classes are checked during serialization. */
   public boolean allows(Object value) {
     return trustsSigned || allowList.allows(value.getClass(), loader);

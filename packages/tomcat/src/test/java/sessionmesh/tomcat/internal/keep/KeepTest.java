@@ -252,7 +252,7 @@ class KeepTest {
         .forEach(each -> assertEquals(Entity.class.getName() + ".id", each.get(4)));
   }
 
-  private record Product(String name, ZoneId zone) implements Serializable {}
+  private record Product(String name, ZoneId zone, List<String> tags) implements Serializable {}
 
   @Test
   void surveyNamesAValueThatAnotherAttributeHolds() {
@@ -268,7 +268,7 @@ class KeepTest {
   void surveyNamesNoConstantThatAnotherAttributeHolds() {
     List<Object> catalogue = new ArrayList<>();
     add("catalogue", catalogue);
-    Product product = new Product("tea", ZoneOffset.UTC);
+    Product product = new Product("tea", ZoneOffset.UTC, List.of("hot"));
     for (Object each : List.of(catalogue, product, List.of(product), Collections.emptyList(), "a"))
       add("constant", each).setAttribute("cart", new Object[] {each});
     assertEquals("{}", findings());
