@@ -123,7 +123,7 @@ test("the mark of a session's end is no session", async () => {
   const id = newId();
   await a.report("/shop");
   await a.redis.call("MESH.DESTROY", `tomcat:/shop:${id}`);
-  await a.redis.call("SET", `ended-tomcat:/shop:${id}`, "heard", "PX", "600000");
+  await a.redis.call("SET", `ended-/shop-tomcat:/shop:${id}`, "heard", "PX", "600000");
   expect((await answerFor(b.mesh, id)).fates).toMatchObject([{ reason: "logged-out" }]);
 });
 

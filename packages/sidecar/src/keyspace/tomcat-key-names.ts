@@ -4,7 +4,7 @@
  *   PREFIX:APPLICATION:ID[.ROUTE]           a session
  *   PREFIX-sso:HOST:ID                      a single sign-on
  *   renamed-PREFIX:APPLICATION:ID[.ROUTE]   the link from an old id to the new one
- *   ended-PREFIX:APPLICATION:ID[.ROUTE]     the mark that some Tomcat's listeners have heard the end
+ *   ended-PATH-PREFIX:APPLICATION:ID[.ROUTE]  the mark that some Tomcat's listeners have heard the end
  */
 import type { Origin } from "session-mesh/internal";
 

@@ -5,9 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static sessionmesh.kit.Patience.until;
 import static sessionmesh.kit.Patience.untilEquals;
 
+import java.io.Serializable;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import javax.servlet.http.HttpSession;
+import javax.servlet.http.HttpSessionBindingListener;
 import javax.servlet.http.HttpSessionEvent;
 import javax.servlet.http.HttpSessionListener;
 import org.junit.jupiter.api.Test;
@@ -57,7 +62,8 @@ class OlderSessionsTest {
     assertEquals(List.of(user.id()), serving.live);
     preloaded(idle);
     serving.use(user, HttpSession::invalidate);
-    until("the end is marked", () -> idle.sidecar.poll("GET", "ended-" + site.keyOf(user)) != null);
+    until(
+        "the end is marked", () -> idle.sidecar.poll("GET", "ended--" + site.keyOf(user)) != null);
     assertEquals(List.of(0, 0), callsAfterStop(idle, user.id()));
     assertEquals(List.of(1, 1), callsAfterStop(serving, user.id()));
   }
@@ -124,12 +130,64 @@ class OlderSessionsTest {
   }
 
   @Test
+  void eachProgramThatSharesTheSessionHearsItsEnd() throws Exception {
+    Server serving = site.start();
+    serving.set(user, "cart", "tea");
+    Server other = site.prepare(manager -> manager.setApplication("/"));
+    other.add("/other");
+    other.start();
+    until("it has preloaded the session", () -> Watcher.hasCopy(other, "/other", user.id()));
+    serving.use(user, HttpSession::invalidate);
+    untilEquals(List.of(user.id()), () -> other.ended);
+  }
+
+  @Test
+  void slowListenersMakeTheOtherTomcatWait() throws Exception {
+    Server serving = site.prepare(manager -> {});
+    serving
+        .add("")
+        .addApplicationLifecycleListener(
+            new HttpSessionListener() {
+              @Override
+              public void sessionDestroyed(HttpSessionEvent event) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+              }
+            });
+    serving.start();
+    List<Browser> users = Stream.generate(Browser::new).limit(20).toList();
+    for (Browser each : users) serving.set(each, "cart", "tea");
+    Server idle = site.start();
+    for (Browser each : users) until("it is preloaded", () -> Watcher.hasCopy(idle, each.id()));
+    for (Browser each : users) Sidecar.shared(0).ask("MESH.DESTROY", site.keyOf(each));
+    untilEquals(users.size(), serving.ended::size);
+    assertEquals(List.of(), idle.ended);
+  }
+
+  static final class Stock implements HttpSessionBindingListener, Serializable {
+    private static final long serialVersionUID = 1L;
+  }
+
+  @Test
+  void endIsMarkedIfTheOnlyListenerWasRemovedJustBefore() throws Exception {
+    Server server = site.start();
+    server.context("").setApplicationLifecycleListeners(null);
+    server.set(user, "stock", new Stock());
+    server.use(
+        user,
+        session -> {
+          session.removeAttribute("stock");
+          session.invalidate();
+        });
+    until("it is marked", () -> server.sidecar.poll("GET", "ended--" + site.keyOf(user)) != null);
+  }
+
+  @Test
   void applicationWithoutListenersLeavesNoMark() throws Exception {
     Server server = site.start();
     server.context("").setApplicationLifecycleListeners(null);
     server.set(user, "cart", "tea");
     server.use(user, HttpSession::invalidate);
     server.context("").stop();
-    assertNull(server.sidecar.ask("GET", "ended-" + site.keyOf(user)));
+    assertNull(server.sidecar.ask("GET", "ended--" + site.keyOf(user)));
   }
 }

@@ -22,7 +22,12 @@ final class Watcher {
 
   /** Whether the Tomcat has a copy of this session. Unlike a lookup, this loads nothing. */
   static boolean hasCopy(Server server, String id) throws ReflectiveOperationException {
-    Object cache = fieldOf(server.manager(), "cache");
+    return hasCopy(server, "", id);
+  }
+
+  static boolean hasCopy(Server server, String path, String id)
+      throws ReflectiveOperationException {
+    Object cache = fieldOf(server.context(path).getManager(), "cache");
     for (String each : List.of("live", "unresolved")) {
       if (((Map<?, ?>) fieldOf(cache, each)).containsKey(id)) return true;
     }

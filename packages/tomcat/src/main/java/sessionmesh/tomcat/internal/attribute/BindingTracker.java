@@ -11,7 +11,7 @@ import sessionmesh.tomcat.internal.container.Activation;
  * Tomcats set or remove a session's binding listeners. If a newer version of a bound object is
  * loaded, neither is called, because the object may only have been changed in place.
  *
- * <p>It takes no lock: its state is a concurrent map and a volatile flag.
+ * <p>It takes no lock: its state is a concurrent map and volatile flags.
  */
 public final class BindingTracker {
 
@@ -26,6 +26,8 @@ public final class BindingTracker {
 
   /** Whether another copy of the session is now responsible for unbinding this copy's values. */
   private volatile boolean isDelegated;
+
+  private volatile boolean hasHadListener;
 
   /**
    * Creates the tracker of one session.
@@ -50,7 +52,9 @@ public final class BindingTracker {
    * was bound before, or null.
    */
   public Object onSet(String name, Object value) {
-    return Activation.isBindingListener(value) ? bound.put(name, value) : bound.remove(name);
+    if (!Activation.isBindingListener(value)) return bound.remove(name);
+    hasHadListener = true;
+    return bound.put(name, value);
   }
 
   /**
@@ -101,8 +105,9 @@ public final class BindingTracker {
         });
   }
 
-  public boolean hasBoundValue() {
-    return !bound.isEmpty();
+  /** Whether the session has ever had a binding listener here. Another copy may still have it. */
+  public boolean hasHadListener() {
+    return hasHadListener || !bound.isEmpty();
   }
 
   /** Removes and unbinds the values that only this Tomcat has. */

@@ -24,6 +24,14 @@ public final class EndClaims {
   /** By then, a Tomcat that has served the user has noticed the end, and has marked it. */
   private static final long WAIT_MS = 5_000;
 
+  /** While another Tomcat is behind with its listeners, the wait lasts up to this much longer. */
+  private static final long EXTRA_WAIT_MS_MAX = 300_000;
+
+  /** In place of an id, it names the key that says so. That lasts longer than a watcher's round. */
+  private static final String BACKLOG = "some-tomcat-has-a-backlog";
+
+  private static final String BACKLOG_TTL_MS = "15000";
+
   /** The time that the marks, and the claims, may take in one call. */
   private static final long BUDGET_MS = 2_000;
 
@@ -53,8 +61,9 @@ public final class EndClaims {
     }
   }
 
-  public EndClaims(MeshClient client) {
-    this.client = client.withKindPrefix("ended");
+  /** Different programs can share their sessions, and each has listeners of its own. */
+  public EndClaims(MeshClient client, String program) {
+    this.client = client.withKindPrefix("ended-" + program);
   }
 
   public void onHeard(String id) {
@@ -72,21 +81,40 @@ public final class EndClaims {
   public void markHeardEnds() {
     if (unmarkedIds.isEmpty()) return;
     long deadlineNanos = nanosIn(BUDGET_MS);
-    for (String id; !hasPassed(deadlineNanos) && (id = unmarkedIds.poll()) != null; ) {
-      try {
-        client.call("SET", client.keyOf(id), author, "PX", MARK_TTL_MS);
-      } catch (MeshUnavailableException error) {
-        LOG.debug("[session-mesh] another Tomcat may call its listeners too", error);
-      }
+    for (String id; !hasPassed(deadlineNanos) && (id = unmarkedIds.poll()) != null; )
+      mark(id, MARK_TTL_MS);
+  }
+
+  /** Makes the Tomcats wait longer, because this one may still have ends to mark. */
+  public void onBacklog() {
+    mark(BACKLOG, BACKLOG_TTL_MS);
+  }
+
+  private void mark(String id, String ttlMs) {
+    try {
+      client.call("SET", client.keyOf(id), author, "PX", ttlMs);
+    } catch (MeshUnavailableException error) {
+      LOG.debug("[session-mesh] another Tomcat may call its listeners too", error);
     }
   }
 
   /** Claims the ends whose wait is over. What is left waits for a later call. */
   public void claimDueEnds() {
+    Unheard first = unheard.peek();
+    if (first == null || !hasPassed(first.dueAtNanos)) return;
+    long extraNanos = hasBacklog() ? TimeUnit.MILLISECONDS.toNanos(EXTRA_WAIT_MS_MAX) : 0;
     long deadlineNanos = nanosIn(BUDGET_MS);
     for (Unheard each; !hasPassed(deadlineNanos) && (each = unheard.peek()) != null; ) {
-      if (!hasPassed(each.dueAtNanos)) return;
+      if (!hasPassed(each.dueAtNanos + extraNanos)) return;
       if (unheard.remove(each)) each.end.accept(claim(each.id));
+    }
+  }
+
+  private boolean hasBacklog() {
+    try {
+      return client.call("GET", client.keyOf(BACKLOG)) != null;
+    } catch (MeshUnavailableException error) {
+      return false;
     }
   }
 
