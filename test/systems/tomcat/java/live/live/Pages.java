@@ -45,10 +45,13 @@ public class Pages extends HttpServlet {
         REGISTRY.remove(request.getParameter("name")).invalidate();
         return "ok";
       case "/fill":
-        request.getSession().setAttribute("bulk", new byte[Integer.parseInt(request.getParameter("bytes"))]);
+        request
+            .getSession()
+            .setAttribute("bulk", new byte[Integer.parseInt(request.getParameter("bytes"))]);
         return "ok";
       case "/manager":
-        String name = "Catalina:type=Manager,host=localhost,context=" + request.getContextPath() + "*";
+        String name =
+            "Catalina:type=Manager,host=localhost,context=" + request.getContextPath() + "*";
         return managerOf(new ObjectName(name));
       default:
         return Events.START + " " + Events.CREATED + " " + Events.DESTROYED;
@@ -56,7 +59,8 @@ public class Pages extends HttpServlet {
   }
 
   private static Object managerOf(ObjectName pattern) throws JMException {
-    ObjectName name = ManagementFactory.getPlatformMBeanServer().queryNames(pattern, null).iterator().next();
+    ObjectName name =
+        ManagementFactory.getPlatformMBeanServer().queryNames(pattern, null).iterator().next();
     return ManagementFactory.getPlatformMBeanServer().getAttribute(name, "name");
   }
 
@@ -65,7 +69,8 @@ public class Pages extends HttpServlet {
     request.changeSessionId();
     session.setAttribute("cart", new ArrayList<String>());
     session.setAttribute("messages", 0);
-    if (request.getParameter("connection") != null) session.setAttribute("connection", new Object());
+    if (request.getParameter("connection") != null)
+      session.setAttribute("connection", new Object());
     if (request.getParameter("name") != null) REGISTRY.put(request.getParameter("name"), session);
     return "ok";
   }

@@ -2,7 +2,6 @@ package sessionmesh.tomcat.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sessionmesh.kit.Patience.until;
@@ -16,6 +15,7 @@ import org.apache.catalina.Context;
 import org.apache.catalina.LifecycleException;
 import org.apache.catalina.Manager;
 import org.apache.catalina.session.StandardManager;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -88,8 +88,8 @@ class LiveSwitchTest {
     user.get(tomcat.url("/secure"));
     connectAndMove(2);
 
-    assertSame(kept, keptSessionOf(ada));
-    assertSame(connection, kept.getAttribute("connection"));
+    Assertions.assertSame(kept, keptSessionOf(ada));
+    Assertions.assertSame(connection, kept.getAttribute("connection"));
     kept.setAttribute("note", "from a WebSocket");
     assertEquals("from a WebSocket", other.get(ada.copy(), "note"));
     assertEquals("ada", other.who(ada.copy()));
@@ -134,7 +134,7 @@ class LiveSwitchTest {
     Manager own = applications.get(0).getManager();
     assertThrows(LifecycleException.class, () -> connect("onError='typo'"));
     assertFalse(LiveSwitch.connect(() -> applications, xml(""), () -> false));
-    assertSame(own, applications.get(0).getManager());
+    Assertions.assertSame(own, applications.get(0).getManager());
     assertEquals("tea", tomcat.get(user, "cart"));
     connectAndMove(1);
     assertEquals("tea", other.get(user, "cart"));
@@ -280,7 +280,7 @@ class LiveSwitchTest {
     assertEquals("ready", tomcat.check());
     LiveSwitch.finish(applications);
     assertEquals("ready", tomcat.check());
-    assertSame(kept, keptSessionOf(ada));
+    Assertions.assertSame(kept, keptSessionOf(ada));
     assertEquals("ada", tomcat.who(ada));
     assertEquals(List.of(), tomcat.ended);
     assertEquals("jam", other.get(user, "cart"));
