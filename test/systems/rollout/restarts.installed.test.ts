@@ -12,9 +12,8 @@ import { MINUTES, untilPasses } from "../site/guide-site.js";
 const READY = "curl -fs localhost:8080/META-INF/session-mesh/ready";
 const ROLL_ON_TWO = "session-mesh roll --hosts web2 --pause 0 --proxy apache2";
 
-/** The time between the opening of Tomcat's port and the start of Apache. Both count from the boot. */
-const APACHE_AFTER_TOMCAT = `echo $(($(systemctl show -p ExecMainStartTimestampMonotonic --value apache2) \
-  - $(journalctl -b -u tomcat10 -o short-monotonic | sed -n 's/^\\[ *\\([0-9]*\\)\\.\\([0-9]*\\).*Starting ProtocolHandler.*/\\1\\2/p' | tail -n 1)))`;
+/** In microseconds. At a usual boot, Apache starts before Tomcat. */
+const STARTS = "systemctl show -p ExecMainStartTimestampMonotonic --value tomcat10 apache2";
 
 const HOLD_APT_LOCK = `systemd-run --unit=updates python3 -c \
   'import fcntl, time; f = open("/var/lib/dpkg/lock-frontend", "w"); fcntl.lockf(f, fcntl.LOCK_EX); time.sleep(600)'`;
@@ -96,8 +95,12 @@ describe.skipIf(whyNot)("a restart behind a local proxy", { timeout: 10 * MINUTE
     const roll = site.try(`${ROLL_ON_TWO} --reboots touch rebooting`);
     await untilPasses(two, "test -e rebooting");
     await two.reboot();
+    // The machines share one kernel, and so its boot id.
+    await two.run(`cd /proc/sys/kernel/random; cat uuid >/run/boot-id
+      mount --bind /run/boot-id boot_id`);
     expect(await roll).toMatch(/^exit 0/);
-    expect(Number(await two.run(APACHE_AFTER_TOMCAT))).toBeGreaterThan(0);
+    const [tomcat, apache] = (await two.run(STARTS)).match(/\d+/g)!.map(Number);
+    expect(apache! - tomcat!).toBeGreaterThan(1_000_000);
     await expectApacheAsBefore();
   });
 
