@@ -1,8 +1,6 @@
 package sessionmesh.tomcat.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sessionmesh.kit.Patience.until;
 import static sessionmesh.kit.Patience.untilEquals;
@@ -117,14 +115,16 @@ class LiveSwitchTest {
   void proofFailsWithoutASidecarOrItsPeerOrTheKey() throws Exception {
     tomcat.set(user, "cart", "tea");
     LiveSwitch.prove(applications, xml(""));
-    assertThrows(
+    Assertions.assertThrows(
         LifecycleException.class, () -> LiveSwitch.prove(applications, xml("keyFile='absent'")));
     Pair pair = new Pair();
     pair.cut();
     link.leadTo(pair.near.port);
-    assertThrows(LifecycleException.class, () -> LiveSwitch.prove(applications, xml("")));
+    Assertions.assertThrows(
+        LifecycleException.class, () -> LiveSwitch.prove(applications, xml("")));
     link.cut();
-    assertThrows(MeshUnavailableException.class, () -> LiveSwitch.prove(applications, xml("")));
+    Assertions.assertThrows(
+        MeshUnavailableException.class, () -> LiveSwitch.prove(applications, xml("")));
     assertEquals("ok", tomcat.check());
   }
 
@@ -132,8 +132,8 @@ class LiveSwitchTest {
   void managerThatDoesNotStartOrIsNotCommittedLeavesTomcatsOwn() throws Exception {
     tomcat.set(user, "cart", "tea");
     Manager own = applications.get(0).getManager();
-    assertThrows(LifecycleException.class, () -> connect("onError='typo'"));
-    assertFalse(LiveSwitch.connect(() -> applications, xml(""), () -> false));
+    Assertions.assertThrows(LifecycleException.class, () -> connect("onError='typo'"));
+    Assertions.assertFalse(LiveSwitch.connect(() -> applications, xml(""), () -> false));
     Assertions.assertSame(own, applications.get(0).getManager());
     assertEquals("tea", tomcat.get(user, "cart"));
     connectAndMove(1);
