@@ -11,7 +11,7 @@ const LOGIN = "quick/session-mesh/guides/login.test.ts";
 
 /** For each main section, the number of its samples and the test that runs them. */
 const TESTED: Record<string, Record<string, [number, string]>> = {
-  EXPRESS: { "1. Add the middleware": [1, APPS], "3. Use the session": [1, LOGIN] },
+  EXPRESS: { "1. Add the middleware": [1, APPS], "3. Use the session": [2, LOGIN] },
   "../reference/EXPRESS-MIDDLEWARE": { "What belongs together": [1, PARTS] },
   "EXPRESS-RECIPES": {
     Libraries: [6, "processes/session-mesh/express/libraries.test.ts"],

@@ -12,7 +12,7 @@ import {
   serveTwice,
 } from "./samples.js";
 
-const [SAMPLE = ""] = samplesOf("EXPRESS", "3. Use the session");
+const [SAMPLE = "", CHECKOUT = ""] = samplesOf("EXPRESS", "3. Use the session");
 const ROLES: Record<string, string[]> = { own: ["admin"], other: ["guest"], first: ["guest"] };
 const accounts = {
   checkPassword: async (name: string, password: string) => password === "right" && name,
@@ -33,8 +33,18 @@ async function startShop(sample = SAMPLE) {
     next();
   };
   const code = sample.replace("app.post(", "app.use(hold).post(");
+  const ordered: string[][] = [];
+  const orders = { place: async (_: string, items: string[]) => ordered.push([...items]) };
   const [a, b] = await serveTwice(cluster, (app, mesh) =>
-    run(code, { app, mesh, express, accounts, hold, process: { env: { COOKIE_SECRET: SECRET } } }),
+    run(code, {
+      app,
+      mesh,
+      express,
+      accounts,
+      orders,
+      hold,
+      process: { env: { COOKIE_SECRET: SECRET } },
+    }),
   );
   const ada = new Browser();
   const post = (path: string, form: Record<string, string> = {}) =>
@@ -58,7 +68,7 @@ async function startShop(sample = SAMPLE) {
     expect(await b(ada, attributes)).toEqual(session);
     return session;
   };
-  return { post, during, visit: (visit: Code) => a(ada, visit) };
+  return { post, during, ordered, visit: (visit: Code) => a(ada, visit) };
 }
 
 const loadRoles: Code = async ({ session }) =>
@@ -95,6 +105,26 @@ test("the login sample keeps the cart at a login and a switch, and merges additi
   await post("/orgs/own");
   const { cart } = await during("/cart/pen", "/cart/ink");
   expect(cart.toSorted()).toEqual(["book", "ink", "pen"]);
+});
+
+test.each([
+  ["/checkout", "/cart/ink"],
+  ["/cart/ink", "/checkout"],
+  ["/checkout", "/cart/book"],
+])(
+  "the checkout sample keeps the other tab's product if a slow %s meets %s",
+  async (slow, quick) => {
+    const { during, ordered } = await startShop(SAMPLE + CHECKOUT);
+    const { cart } = await during(slow, quick);
+    expect([ordered, cart]).toEqual([[["book"]], [quick.endsWith("book") ? "book" : "ink"]]);
+  },
+);
+
+test("a checkout that assigns an empty cart loses the other tab's product, as a control", async () => {
+  const { during } = await startShop(
+    SAMPLE + CHECKOUT.replace("cart.splice(0)", "req.session.cart = []"),
+  );
+  expect((await during("/checkout", "/cart/ink")).cart).toEqual([]);
 });
 
 test("a slow request that loads roles does not undo the sample's logout", async () => {
