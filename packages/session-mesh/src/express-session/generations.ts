@@ -5,7 +5,7 @@
 import type { MergeRules } from "@session-mesh/core";
 import { isExempt } from "../sessions/together.js";
 
-const METADATA = "__fastifySessionMetadata";
+export const METADATA = "__fastifySessionMetadata";
 
 /** A merge could join one user's generation with another user's login, so one request must win. */
 export const RULES_OF_GENERATIONS: MergeRules = { groups: "all", isExempt };

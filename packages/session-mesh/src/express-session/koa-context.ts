@@ -5,7 +5,7 @@
 import { Footprint, type MergeRules } from "@session-mesh/core";
 
 /** What koa-session adds to each save. The latest save must win, or the session ends too early. */
-const LIFETIME_FIELDS: ReadonlySet<string> = new Set(["_expire", "_maxAge", "_session"]);
+export const LIFETIME_FIELDS: ReadonlySet<string> = new Set(["_expire", "_maxAge", "_session"]);
 
 const footprints = new WeakMap<object, Footprint>();
 

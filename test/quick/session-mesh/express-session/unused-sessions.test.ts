@@ -1,9 +1,13 @@
 /** A full node ends the empty sessions that nobody came back for, and no other (P14). */
+import type { RequestListener } from "node:http";
 import fastifyCookie from "@fastify/cookie";
 import fastifySession from "@fastify/session";
 import express, { type RequestHandler } from "express";
 import session from "express-session";
 import fastify from "fastify";
+import fastifySessionWithGenerations from "fastify-session-11-2";
+import Koa from "koa";
+import koaSession from "koa-session";
 import type { Limits, Mesh } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
@@ -131,24 +135,60 @@ test("a lone node refuses nobody after a login that is larger than one batch of 
   expect(statuses).toEqual(["committed", "committed"]);
 });
 
-test("a full node ends an unused session of @fastify/session, and no used one", async () => {
-  const { nodes, clock } = await startCluster({ mesh: { limits: { sessionsMax: 2 } } });
-  const app = fastify();
-  whenOver(() => app.close());
-  await app.register(fastifyCookie);
-  const cookie = { secure: false, maxAge: YEAR_MS };
-  const secret = SECRET.repeat(2);
-  await app.register(fastifySession, { secret, store: new MeshStore(nodes[0]), cookie });
-  app.get("/", (request) => Reflect.get(request.session, "sessionId") as string);
-  const visitor = async () => {
-    const { body, headers, statusCode } = await app.inject("/");
-    const again = { url: "/", headers: { cookie: String(headers["set-cookie"]) } };
-    return { statusCode, isKept: async () => (await app.inject(again)).body === body };
+/** Answers with a text that changes if the session is lost. `/login` stores a user, and `/renew` changes the id. */
+type Serve = (store: MeshStore) => Promise<RequestListener>;
+
+const fastifyWith =
+  (plugin: unknown): Serve =>
+  async (store) => {
+    const app = fastify();
+    whenOver(() => app.close());
+    const options = { secret: SECRET.repeat(2), store, cookie: { secure: false, maxAge: YEAR_MS } };
+    await app.register(fastifyCookie).register(plugin as typeof fastifySession, options);
+    app.get("/*", async (request) => {
+      if (request.url === "/login") (request.session as Live).user = "ada";
+      if (request.url === "/renew") await request.session.regenerate();
+      return (request.session as Live).sessionId as string;
+    });
+    await app.ready();
+    return app.routing;
   };
-  const returned = await visitor();
-  await returned.isKept();
-  const crawler = await visitor();
-  await clock.advance(2 * DAY_MS);
-  expect((await visitor()).statusCode).toBe(200);
-  expect([await returned.isKept(), await crawler.isKept()]).toEqual([true, false]);
+
+const serveKoa: Serve = async (store) => {
+  const app = Object.assign(new Koa(), { keys: [SECRET], silent: true });
+  app.use(koaSession({ store, maxAge: YEAR_MS }, app as never) as never);
+  app.use(async (ctx) => {
+    const { session: live } = ctx as Live;
+    live.flash ??= {};
+    if (ctx.path === "/login") live.user = "ada";
+    if (ctx.path === "/renew") await live.regenerate();
+    ctx.body = live.isNew ? "new" : "kept";
+  });
+  return app.callback();
+};
+
+test.each([
+  ["@fastify/session 11.1", fastifyWith(fastifySession)],
+  ["@fastify/session 11.2", fastifyWith(fastifySessionWithGenerations)],
+  ["koa-session", serveKoa],
+])("a full node ends an unused session of %s, and no used one", async (name, serve) => {
+  const cluster = await startCluster({ mesh: { limits: { sessionsMax: 4 } } });
+  const origin = await cluster.serve(await serve(new MeshStore(cluster.nodes[0])));
+  const visitor = async (...paths: string[]) => {
+    const browser = cluster.browser();
+    const answers = [];
+    for (const path of paths) answers.push(await browser.get(origin + path));
+    await cluster.clock.advance(1_001);
+    const { status, text } = answers.at(-1)!;
+    const kept = name === "koa-session" ? "kept" : text;
+    return { status, isKept: async () => (await browser.get(origin)).text === kept };
+  };
+  const visitors = [await visitor("/", "/"), await visitor("/login")];
+  // Version 11.1 saves a renewed session like a first one, so it gets a second request.
+  visitors.push(await visitor("/", "/renew", ...(name.endsWith("11.1") ? ["/"] : [])));
+  visitors.push(await visitor("/"));
+  await cluster.clock.advance(2 * DAY_MS);
+  expect((await visitor("/login")).status).toBe(200);
+  const kept = await Promise.all(visitors.map((each) => each.isKept()));
+  expect(kept).toEqual([true, true, true, false]);
 });

@@ -13,6 +13,8 @@ export class Caller {
   readonly savesOnlySessions: boolean = false;
   /** Whether it has generated every session that it saves without having read it. */
   readonly generatesUnread: boolean = false;
+  /** The attributes that it adds to every session. */
+  readonly bookkeeping: ReadonlySet<string> | undefined = undefined;
   protected readonly reads: Reads;
 
   constructor(reads: Reads) {
@@ -33,7 +35,7 @@ export class Caller {
   }
 
   /** Whether it has generated `data`, given that this node holds no session under that id. */
-  hasGenerated(_data: object): boolean {
+  hasGenerated(_sid: string, _data: object): boolean {
     return false;
   }
 

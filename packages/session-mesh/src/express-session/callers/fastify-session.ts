@@ -1,5 +1,5 @@
 /** How `@fastify/session` calls its store. */
-import { hasGeneration } from "../generations.js";
+import { generationOf, METADATA } from "../generations.js";
 import { Caller } from "./caller.js";
 
 export function isOfFastify(data: object): boolean {
@@ -9,9 +9,10 @@ export function isOfFastify(data: object): boolean {
 /** Only this library calls the store's `compareAndSet`. */
 export class FastifyCaller extends Caller {
   override readonly savesOnlySessions: boolean = true;
+  override readonly bookkeeping: ReadonlySet<string> = new Set([METADATA]);
 
-  /** With generations, it reuses ids. */
-  override hasGenerated(data: object): boolean {
-    return !hasGeneration(data);
+  /** Each later generation reuses the id of the first. */
+  override hasGenerated(sid: string, data: object): boolean {
+    return generationOf(data, sid) === sid;
   }
 }

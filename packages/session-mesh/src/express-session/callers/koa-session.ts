@@ -2,7 +2,12 @@
 import { Footprint } from "@session-mesh/core";
 import type { SessionHandle } from "../../sessions/session-handle.js";
 import { mergesAttributes } from "../../sessions/together.js";
-import { footprintOfContext, watchContext, withLifetimeFields } from "../koa-context.js";
+import {
+  footprintOfContext,
+  LIFETIME_FIELDS,
+  watchContext,
+  withLifetimeFields,
+} from "../koa-context.js";
 import { markOf } from "../read-marks.js";
 import type { Reads } from "../reads.js";
 import { type Merging, sourceOfCopy } from "../session-writer.js";
@@ -14,9 +19,13 @@ export interface KoaCall {
   readonly ctx?: object;
 }
 
+/** The requests that have ended a session. Their next session belongs to a user who came back. */
+const afterDestroy = new WeakSet<object>();
+
 /** koa-session would count a mark in `session.length`, so its context identifies the read. */
 export class KoaCaller extends Caller {
   override readonly savesOnlySessions: boolean = true;
+  override readonly bookkeeping: ReadonlySet<string> = LIFETIME_FIELDS;
   readonly #ctx: object;
 
   constructor(reads: Reads, ctx: object) {
@@ -37,6 +46,12 @@ export class KoaCaller extends Caller {
 
   override endRead(sid: unknown): void {
     this.reads.forget(sid, this.#ctx);
+    afterDestroy.add(this.#ctx);
+  }
+
+  /** It makes a new id for each request that has found no session. */
+  override hasGenerated(): boolean {
+    return !afterDestroy.has(this.#ctx);
   }
 
   override ownerOf(data: object): object {
