@@ -7,13 +7,11 @@ import { relativeText, textOf } from "../health/sessions/answer-text.js";
 import type { Lookup } from "../health/sessions/lookup.js";
 import { duration } from "../messages/finding.js";
 import type { Logout } from "../node/control-handler.js";
+import { readCookie } from "./cookie-input.js";
 import { ask, type Target } from "./node-client.js";
 import { counted, EXIT, type Outcome, size, table, usageError } from "./output.js";
 
-/** A cookie of this size still fits into Node's 16 KiB of headers after escaping. */
-const COOKIE_BYTES_MAX = 5_000;
-
-/** Names the user, or else the cookie on the first line of standard input. */
+/** Names the user, or else the cookie on standard input. Names nothing if that input is unused. */
 export async function readQuery(
   user: string | undefined,
   application = "",
@@ -25,17 +23,8 @@ export async function readQuery(
       "x-session-application": encodeURIComponent(application),
     };
   }
-  if (process.stdin.isTTY) process.stderr.write("Cookie or session id: ");
-  let input = "";
-  for await (const chunk of process.stdin.setEncoding("utf8")) {
-    input += chunk;
-    if (process.stdin.isTTY || input.length > COOKIE_BYTES_MAX) break;
-  }
-  const cookie = input.trim();
-  if (cookie.includes("\n") || Buffer.byteLength(input) > COOKIE_BYTES_MAX) {
-    throw usageError("SM_CLI_COOKIE", { limit: COOKIE_BYTES_MAX });
-  }
-  return cookie === "" ? {} : { "x-session-cookie": encodeURIComponent(cookie) };
+  const cookie = await readCookie();
+  return cookie === undefined ? {} : { "x-session-cookie": encodeURIComponent(cookie) };
 }
 
 /** Names a session as log lines do. */

@@ -11,6 +11,9 @@ const COOKIES_MAX = 64;
 /** One of our ids, or of Tomcat's, between any other characters. */
 const EMBEDDED_ID = /(?<![\w-])(?:[\w-]{48}|[\dA-F]{32})(?![\w-])/g;
 
+/** From version 11.2, the cookie of @fastify/session holds `[id, generation]` as JSON in base64url. */
+const FASTIFY_VALUE = /@fastify\/session:v1\.([\w-]+)/g;
+
 /** A user, a cookie, or the name of a stored session. */
 export interface SessionQuery {
   readonly user: string | undefined;
@@ -64,5 +67,18 @@ export function idsIn(text: string): string[] {
   });
   ids.push(...(unescape(text).match(EMBEDDED_ID)?.slice(0, COOKIES_MAX) ?? []));
   // A short part, such as "dark", could match an unrelated key.
-  return [...new Set([text, ...ids.filter((id) => id.length >= ID_LENGTH_MIN)])];
+  const long = ids.filter((id) => id.length >= ID_LENGTH_MIN);
+  return [...new Set([text, ...fastifyIdsIn(unescape(unescape(text))), ...long])];
+}
+
+function fastifyIdsIn(text: string): string[] {
+  return [...text.matchAll(FASTIFY_VALUE)].slice(0, COOKIES_MAX).flatMap(([, encoded = ""]) => {
+    try {
+      const [id, generation] = JSON.parse(String(Buffer.from(encoded, "base64url"))) as unknown[];
+      return [id, generation].filter((part) => typeof part === "string");
+    } catch {
+      // An incomplete copy is an id that no node has.
+      return [];
+    }
+  });
 }

@@ -102,8 +102,10 @@ async function endByCookie({ inspector, records }: Mesh, query: SessionQuery): P
   const ended = new Set<SessionId>();
   for (let round = 0; round < INSTANCES_MAX; round++) {
     const found = await inspector.lookup({ ...query, isEverywhere: round === 0 }, false);
+    const replaced = found.background?.subjects.filter(({ isReplaced }) => isReplaced) ?? [];
     for (const copy of [found, ...found.peers].flatMap((each) => each.sessions ?? [])) {
       const name = copy.name as SessionId;
+      if (replaced.some(({ names }) => names.includes(name))) continue;
       // A copy that has expired here may be live on an unreachable node.
       if (copy.status === "destroyed" || ended.has(name)) continue;
       if (records.get(name, "envelope").status === "absent") await records.pull(name);

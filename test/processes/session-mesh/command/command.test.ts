@@ -4,12 +4,18 @@ import { once } from "node:events";
 import { chmodSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
+import fastifyCookie from "@fastify/cookie";
+import fastify from "fastify";
+import fastifySession from "fastify-session-11-2";
 import { createMemoryStorage, type Mesh, type MeshOptions } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
+import { MeshStore } from "session-mesh/express-session";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { SidecarProcess } from "../../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
-import { startNode, stored, whenOver } from "../../../kit/index.js";
+import { Program, startNode, stored, whenOver } from "../../../kit/index.js";
+import type { Live } from "../../../kit/races.js";
+import { atTerminal } from "../../../kit/sites/shipped-scripts.js";
 
 const BIN = join(ROOT, "packages/session-mesh/dist/command/bin.js");
 const SIDECAR = join(ROOT, "apps/cli/dist/main.js");
@@ -74,6 +80,66 @@ test("the command finds and ends sessions, and drains any node but the last", as
   expect(await run("drain --node a")).toMatch(/^1 Do not stop a/);
   expect([a.readiness().ready, b.readiness().ready]).toEqual([true, false]);
 });
+
+test("the command finds and ends a session of @fastify/session 11.2 only by its current cookie", async () => {
+  const app = fastify();
+  whenOver(() => app.close());
+  const store = new MeshStore(await start("a"));
+  const options = { secret: SHARED.secret, store, cookie: { secure: false } };
+  await app.register(fastifyCookie).register(fastifySession, options as never);
+  app.get("/*", async (request) => {
+    if (request.url === "/login") await request.session.regenerate();
+    if (request.url === "/login") (request.session as Live).user = "ada";
+    return (request.session as Live).user ?? "nobody";
+  });
+  const visit = async (url: string, cookie = "") => {
+    const { body, headers } = await app.inject({ url, headers: { cookie } });
+    return { body, cookie: String(headers["set-cookie"]).split(";")[0] };
+  };
+  const { cookie: before } = await visit("/");
+  expect(await run("sessions --stdin", before)).toMatch(/^0 Found 1 live/);
+  const { cookie } = await visit("/login", before);
+  expect(await run("sessions --stdin", before)).toMatch(/^1 .*was replaced.*\na +replaced/s);
+  expect(await run("logout", before)).toMatch(/^1 No session found/);
+  expect(await run("sessions --stdin", cookie?.slice(0, 60))).toMatch(/^1 No session was found/);
+  expect(await run("sessions --stdin", `Cookie: a=b; ${cookie}`)).toMatch(/^0 Found 1 live/);
+  expect((await visit("/", cookie)).body).toBe("ada");
+  expect(await run("logout", cookie)).toMatch(/^0 Ended 1 session/);
+  expect((await visit("/", cookie)).body).toBe("nobody");
+});
+
+test("`sessions` refuses an empty file and a blank line, reads UTF-16, and counts under cron", async () => {
+  const id = await stored(await start("a"), { user: "ada" });
+  writeFileSync(join(folder, "empty"), "");
+  writeFileSync(join(folder, "wide"), `\ufeffsid=${id}\r\n`, "utf16le");
+  const results = [];
+  for (const input of ["< empty", "echo |", "< wide", "true |"]) {
+    const line = `${input} "$0" "$1" sessions`;
+    const shell = new Program("sh", ["-c", line, process.execPath, BIN], { cwd: folder });
+    results.push(`${await shell.exited} ${shell.output}`);
+  }
+  const expected = [/^78 .*no cookie/, /^78 .*no cookie/, /^0 Found 1 live/, /^0 a has 1 live/];
+  expect(results).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
+});
+
+// The options of `script` are those of Linux.
+test.runIf(process.platform === "linux")(
+  "`sessions` reads a long line from a terminal whole",
+  async () => {
+    const id = await stored(await start("a"), { user: "ada" });
+    const terminal = new Program(
+      "script",
+      atTerminal(`${process.execPath} ${BIN} sessions --stdin`),
+    );
+    whenOver(() => terminal.stop());
+    await terminal.untilPrinted(/Cookie or session id: /);
+    terminal.child.stdin?.write(`consent=${"x".repeat(4_500)}; sid=${id}\r`);
+    expect([await terminal.exited, terminal.output]).toEqual([
+      0,
+      expect.stringContaining("Found 1 live"),
+    ]);
+  },
+);
 
 test("--users prints names as text, and only through the control socket", async () => {
   const a = await start("a");

@@ -1,6 +1,7 @@
 /** Why a session of a Node app has ended, and who is logged in. */
 import express, { type Express } from "express";
 import session from "express-session";
+import { Passport } from "passport";
 import { createMemoryStorage, type Mesh } from "session-mesh";
 import { MeshStore } from "session-mesh/express-session";
 import { beforeEach, expect, test } from "vitest";
@@ -192,4 +193,27 @@ test("a session from before `userAttribute` is listed, and ends with its user's 
   await later.sessions.revoke({ user: "ada" });
   expect((await later.inspector.users()).users).toEqual([]);
   expect((await answerFor(later, id)).reason).toBe("logged-out");
+});
+
+test("overlapping lists of users share one count, and a later list counts again", async () => {
+  const [a] = (await startCluster({ nodes: 1, mesh: { userAttribute: "user" } })).nodes;
+  await stored(a, { user: "ada" });
+  const lists = await Promise.all([a.inspector.users(), a.inspector.users()]);
+  expect(lists[1]).toBe(lists[0]);
+  await stored(a, { user: "bob" });
+  expect([lists[0].count, (await a.inspector.users()).count]).toEqual([1, 2]);
+});
+
+test("Passport's logout, which replaces the id, is not called a login", async () => {
+  const passport = new Passport();
+  const { a } = await startApps({
+    routes(app) {
+      routes(app);
+      app.get("/leave", passport.initialize(), (req, res) => req.logout(() => res.end()));
+    },
+  });
+  const cookie = await visit(a.origin, "/login");
+  await visit(a.origin, "/leave", cookie);
+  const { reason, text } = await answerFor(a.mesh, cookie);
+  expect([reason, text]).toEqual(["replaced", expect.stringContaining("at a login or a logout")]);
 });

@@ -111,8 +111,12 @@ class FateText {
     const earlier =
       keeper === "adapter" || keeper === "store" ? " It may have timed out before that." : "";
     if (reason === "replaced") {
+      const cause =
+        keeper === "adapter" || keeper === "store"
+          ? ". Applications do that at a login or a logout, and Passport does it at both"
+          : ", as at a login";
       return [
-        `The id of this ${noun} was replaced by a new id${endMs ? ` at ${this.#at(endMs)}` : ""}, as at a login.${earlier}`,
+        `The id of this ${noun} was replaced by a new id${endMs ? ` at ${this.#at(endMs)}` : ""}${cause}.${earlier}`,
         "Ask the user for the current cookie. If the browser still sends this one, it has missed the response with the new id.",
       ];
     }

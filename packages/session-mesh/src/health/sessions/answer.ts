@@ -77,12 +77,13 @@ export function answerOf(lookup: Lookup): Answer {
 }
 
 /** A word for what one node has of a session. */
-export function stateOn(lookup: Lookup, node: string, { name, keeper }: Fate): string {
+export function stateOn(lookup: Lookup, node: string, { name, keeper, isReplaced }: Fate): string {
   if (lookup.node !== node && !lookup.peers.find((peer) => peer.node === node)?.sessions)
     return "no answer";
   const copy = locatedCopies(lookup).find((each) => each.node === node && each.name === name);
   if (!copy) return "absent";
   if (copy.mark === "deleted") return "deleted";
+  if (isReplaced && copy.status !== "destroyed") return "replaced";
   return copy.status === "destroyed" ? whyDestroyed(copy, keeper).replace("-", " ") : copy.status;
 }
 
@@ -115,6 +116,7 @@ function fateOfCopies(
   ];
   if (held) {
     const { name, status, mark, expiresAtMs: endMs, idleMs, usedMs } = held;
+    if (subject.isReplaced) return { reason: "replaced", name, liveOn: [] };
     if (mark === "deleted") return { reason: "ended", name, mark, liveOn };
     if (mark === "revoked") return { reason: "logged-out", name, mark, liveOn: [] };
     const reason = status === "live" ? "live" : "expired";

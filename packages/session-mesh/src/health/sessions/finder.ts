@@ -77,7 +77,9 @@ export class SessionFinder {
       ...new Map(stored.map((each) => [each.names[0], each])).values(),
     ].map((each) => {
       const { keeper, application } = each;
-      return { names: each.names, keeper, application, ...issueOf(each) };
+      const isReplaced = each.names.some((name) => this.#isOfOtherCookie(name, ids));
+      const replaced = isReplaced && { isReplaced };
+      return { names: each.names, keeper, application, ...issueOf(each), ...replaced };
     });
     for (const own of signed) {
       if (!stored.some(({ id }) => id.includes(own)))
@@ -144,6 +146,15 @@ export class SessionFinder {
       ...(mark && { mark }),
       ...(withValues && isLive && { value }),
     };
+  }
+
+  #isOfOtherCookie(name: SessionId, ids: readonly unknown[]): boolean {
+    const copy = this.#parts.mesh.records.get(name);
+    if (copy.status !== "held") return false;
+    return [...this.#parts.clients.values()].some(({ generationOf }) => {
+      const generation = generationOf?.(readSnapshot(copy.root).value);
+      return generation !== undefined && !ids.includes(generation);
+    });
   }
 
   #lapsedAtMs(value: JsonObject): Millis | undefined {

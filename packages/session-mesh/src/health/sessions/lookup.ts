@@ -41,6 +41,8 @@ export interface Subject {
   readonly issuedAtMs?: Millis | undefined;
   /** The id may be much older than `issuedAtMs`. */
   readonly mayBeOlder?: boolean;
+  /** The stored session has kept its name at a change of its id, and now belongs to another cookie. */
+  readonly isReplaced?: boolean;
 }
 
 /** What the asked node knows besides the copies. */

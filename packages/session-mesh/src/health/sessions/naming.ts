@@ -57,6 +57,8 @@ export interface Client {
   readonly signsIds: boolean;
   /** When a session that the mesh still holds has ended for this client. */
   readonly lapsedAtMs?: (value: JsonObject) => Millis | undefined;
+  /** The id that a cookie must contain to open a session, if that is part of its value. */
+  readonly generationOf?: (value: JsonObject) => unknown;
 }
 
 interface Parts {

@@ -60,8 +60,28 @@ interface Group {
 
 type Parts = Pick<FinderParts, "mesh" | "users" | "naming">;
 
-/** Lists the users of all applications, or of one. */
-export async function listUsers(parts: Parts, application?: string): Promise<UserList> {
+/** Runs one count at a time, because each holds a table of all users. */
+export class UserLister {
+  readonly #parts: Parts;
+  #running: { application: string | undefined; list: Promise<UserList> } | undefined;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** Lists the users of all applications, or of one. Callers who ask the same share a count. */
+  async list(application?: string): Promise<UserList> {
+    while (this.#running && this.#running.application !== application)
+      await this.#running.list.catch(() => {});
+    this.#running ??= {
+      application,
+      list: countUsers(this.#parts, application).finally(() => (this.#running = undefined)),
+    };
+    return this.#running.list;
+  }
+}
+
+async function countUsers(parts: Parts, application: string | undefined): Promise<UserList> {
   const steps = new UserTally(parts, application).steps();
   for (let endMs = performance.now() + SLICE_MS; ;) {
     const step = steps.next();
