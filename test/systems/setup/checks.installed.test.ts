@@ -1,6 +1,6 @@
 /**
- * What `setup` refuses, and which of Apache's configurations it accepts. web2 has a Tomcat from the
- * archive, and an account with sudo. The last test sets the site up behind HTTPS and AJP.
+ * What `setup` refuses, and what it says about Apache's configurations. web2 has a Tomcat
+ * from the archive, and an account with sudo. The tests build on each other.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
@@ -10,7 +10,7 @@ import { blocksIn, OLD_CHECK, PLAIN_PROXY, PlainSite, USE_ARCHIVE } from "./plai
 import { VIRTUAL_HOST, whyNoPlainSite } from "./plain-site.js";
 
 const SETUP = "session-mesh setup web1 admin@web2";
-const TRY = `${SETUP} --dry-run --discard-sessions`;
+const TRY = `${SETUP} --dry-run`;
 const OTHER_SITE = "/etc/apache2/sites-enabled/other.conf";
 
 const AJP = '<Connector protocol="AJP/1.3" address="127.0.0.1" port="8009" secret="s3cret"/>';
@@ -87,15 +87,13 @@ describe.skipIf(whyNot)("setup", { timeout: 10 * MINUTES }, () => {
       nft 'add table inet t; add chain inet t in { type filter hook input priority 0; }; add rule inet t in tcp dport 7946 drop'`);
     await one.run(`echo '<% session.setAttribute("socket", new Object()); %>' >/var/lib/tomcat10/webapps/shop/odd.jsp
       curl -fs localhost/shop/odd.jsp`);
-    await configure(PLAIN_PROXY, PLAIN_PROXY + PASSWORD);
     await expectRefused(
-      `${SETUP} web9 10.0.0.1`,
+      `${SETUP} web9 10.0.0.1 --restart`,
       /^web9: .*resolve.*SM_SITE_LOGIN/m,
       /^10.0.0.1: .*web1.*SM_SITE_SAME_MACHINE/m,
       /^web1: .*socket.*SM_SETUP_KEEP_LOSS/m,
       /^admin@web2: web1 cannot reach 10.0.0.2 on TCP port 7946.*SM_SITE_FIREWALL/m,
       /^admin@web2: \/shop differs.*SM_SITE_OTHER_WAR/m,
-      /^admin@web2: .*a password hides.*000-default.conf.*SM_SITE_ROUTE_HIDDEN/m,
     );
     await two.run(`nft delete table inet t; cp shop-1.war /opt/tomcat/webapps/shop.war
       systemctl restart tomcat`);
@@ -114,54 +112,57 @@ describe.skipIf(whyNot)("setup", { timeout: 10 * MINUTES }, () => {
     await two.run("mv admin /etc/sudoers.d");
   });
 
-  test("prints lines that mend a redirect, a password and a root Location", async () => {
-    const redirect = `RewriteEngine On\nRewriteCond %{HTTP:X-Forwarded-Proto} !https\n${TO_HTTPS}`;
-    const hiding = [redirect + PLAIN_PROXY + PASSWORD, ROOT_LOCATION] as const;
-    await configure(...hiding);
-    const output = await expectRefused(TRY, /^web1: .*a redirect/m, /^admin@web2: .*a Location/m);
-    const lines = output.match(/(?<=^web1: ) .*\n/gm)!.join("");
-    const [above, below] = lines.split(/(?=  # Below)/) as [string, string];
-    await configure(above + hiding[0] + below, above + hiding[1] + below);
-    expect(await site.try(TRY)).toMatch(/^exit 0/);
-  });
-
-  test("refuses an Apache that balances, or passes on to another machine", async () => {
-    await configure(
+  test.each([
+    [
+      "balances, or passes on to another machine",
       `<Proxy balancer://shop>\nBalancerMember http://127.0.0.1:8080\nBalancerMember http://web2:8080
       </Proxy>\nProxyPass /shop balancer://shop/shop\n`,
       "ProxyPass /shop http://web1:8080/shop\n",
-    );
-    await expectRefused(TRY, /^web1: .*SM_SITE_APACHE_BALANCES/m, /^admin@web2: .*_BALANCES/m);
-  });
-
-  test("refuses mod_jk's balancer, and a site that does not lead to Tomcat", async () => {
-    await configure("JkMount /shop|/* loadbalancer\n", "");
-    await expectRefused(TRY, /^web1: .*SM_SITE_APACHE_BALANCES/m, /^admin@web2: .*_NO_SITE/m);
-  });
-
-  test.each([
+      false,
+    ],
     [
-      "mod_jk, and a root mapping",
+      "has mod_jk, or a rewrite",
       "JkMount /shop|/* ajp13_worker\n",
-      "ProxyPass / http://localhost:8080/shop/\n",
-    ],
-    [
-      "a rewrite, and ProxyPassInherit Off",
       "RewriteEngine On\nRewriteRule ^/shop/(.*) http://127.0.0.1:8080/shop/$1 [P]\n",
-      `ProxyPassInherit Off\n${PLAIN_PROXY}`,
+      true,
     ],
-  ])("accepts %s", async (_, first, second) => {
+  ])("sees whether an Apache that %s leads only here", async (_, first, second, isOwn) => {
     await configure(first, second);
-    expect(await site.try(TRY)).toMatch(/^exit 0.*The main application is \/shop\./s);
+    const output = await site.try(`${TRY} --restart`);
+    expect(output).toMatch(/^exit 0.*The main application is \/shop\./s);
+    expect(output.match(/give Apache the readiness route|apache2 stops too/g) ?? []).toHaveLength(
+      isOwn ? 3 : 0,
+    );
+  });
+
+  test("stops no proxy whose configuration does not show where it leads", async () => {
+    await configure("");
+    await expectRefused(`${SETUP} --restart`, /--proxy apache2.*SM_SITE_WHICH_PROXY/);
+  });
+
+  test("succeeds although a redirect, a password and a Location hide the route, and prints lines that mend them", async () => {
+    const redirect = `RewriteEngine On\nRewriteCond %{HTTP:X-Forwarded-Proto} !https\n${TO_HTTPS}`;
+    const hiding = [redirect + PLAIN_PROXY + PASSWORD, ROOT_LOCATION] as const;
+    await configure(...hiding);
+    const output = await site.try(SETUP);
+    expect(output).toMatch(/^exit 0.*admin@web2: Warning: .*ExecStop.*Done/s);
+    expect(output).toMatch(/^web1: On port 80, a redirect hides.*000-default.conf/m);
+    expect(output).toMatch(/^admin@web2: On port 80, a Location/m);
+    const [lines] = /^ {2}# Above.*<\/LocationMatch>\n/ms.exec(output)!;
+    const [above, below] = lines.split(/(?=  # Below)/) as [string, string];
+    await configure(above + hiding[0] + below, above + hiding[1] + below);
+    expect(await site.try(SETUP)).toMatch(/^exit 0(?!.*On port 80)/s);
   });
 
   test("names the virtual host if Apache's first one hides the route", async () => {
     const shop = `<VirtualHost *:80>\nServerName shop.example.com\n${PLAIN_PROXY}</VirtualHost>\n`;
     await configure("<Location />\nRequire all denied\n</Location>\n", undefined, shop);
-    expect(blocksIn(await site.try(TRY))[0]).toContain("http-check send hdr Host shop.example.com");
+    expect(blocksIn(await site.try(SETUP))[0]).toContain(
+      "http-check send hdr Host shop.example.com",
+    );
   });
 
-  test("connects Certbot's usual site by AJP, with one edit while it has no sessions", async () => {
+  test("prints a check that works on Certbot's usual site by AJP", async () => {
     const proxy =
       "ServerName shop.example.com\nProxyPass /shop ajp://127.0.0.1:8009/shop secret=s3cret\n";
     await site.onAll(`a2dismod -f proxy_http jk; openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=shop.example.com \
@@ -179,9 +180,12 @@ describe.skipIf(whyNot)("setup", { timeout: 10 * MINUTES }, () => {
     for (const machine of site.machines)
       await untilPasses(machine, "curl -sI localhost:8080/META-INF/x | grep -q 302");
     const output = await site.follow(SETUP);
-    expect(output).toMatch(/^exit 0.*admin@web2: Warning: .*ExecStop/s);
-    expect(output).not.toContain("still run");
-    expect(blocksIn(output)).toHaveLength(1);
+    expect(output).toMatch(/^exit 0/);
+    expect(one.read("/etc/session-mesh/site.conf")).toContain("proxy=apache2");
+    await site.balanceBy(blocksIn(output)[0]!);
+    await site.onAll((machine) =>
+      untilPasses(machine, "session-mesh doctor | grep -q 'gets a health check every'"),
+    );
     expect(one.read("/etc/session-mesh/site.conf")).toContain("sudo=yes");
     // scp cannot work with a login script that prints.
     await two.run("rm /home/admin/.bashrc");
@@ -207,15 +211,15 @@ describe.skipIf(whyNot)("setup", { timeout: 10 * MINUTES }, () => {
     );
     await one.run("systemctl start apache2; systemctl stop tomcat10");
     expect(await site.try("session-mesh upgrade session-mesh.deb")).toMatch(
-      /^exit 0.*web1: serves/s,
+      /^exit 0.*web1: Stopping Tomcat.*Done/s,
     );
     // This test has stopped Apache under its users.
     crowd!.takeHarm();
   });
 
-  test("removes that site, although its root application answers the route", async () => {
-    const output = await site.follow("session-mesh remove --discard-sessions");
-    expect(output).toMatch(/^exit 0/);
+  test("removes that site at once, and fails no request", async () => {
+    await site.balanceBy(OLD_CHECK);
+    expect(await site.try("session-mesh remove --discard-sessions")).toMatch(/^exit 0.*Done/s);
     expect(crowd!.takeHarm().failed).toEqual([]);
     await site.onAll("test ! -e /etc/apache2/conf-enabled/session-mesh-ready.conf");
     await two.run(

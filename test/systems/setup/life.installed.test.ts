@@ -1,18 +1,27 @@
 /**
- * A site with 400 users is set up, grows, is upgraded and removed, and each command is interrupted.
+ * A site with users is set up, grows, is upgraded and removed, and each command is interrupted.
  * The tests build on each other.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { until } from "../../kit/index.js";
+import { Browser, until } from "../../kit/index.js";
 import { blocksOf, sectionOf } from "../../kit/manual.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
-import { MINUTES, untilPasses } from "../site/guide-site.js";
+import { Customers } from "../site/customers.js";
+import { expectShown, MINUTES, untilPasses } from "../site/guide-site.js";
 import { hasHistory, previousPackage } from "../site/previous-package.js";
 import { Crowd, NO_HARM } from "./crowd.js";
-import { blocksIn, OLD_CHECK, PlainSite, whyNoPlainSite } from "./plain-site.js";
+import { blocksIn, KILL_STEP, OLD_CHECK, PLAIN_PROXY, PlainSite } from "./plain-site.js";
+import { VIRTUAL_HOST, whyNoPlainSite } from "./plain-site.js";
+import { Sockets } from "./sockets.js";
 
+const USERS = 100;
 const SETUP = "session-mesh setup web1 web2";
-const KILL_STEP = "systemctl kill --kill-whom=main --signal=KILL session-mesh-step";
+const REMOVE = "session-mesh remove";
+const [BACKEND = ""] = blocksOf(
+  sectionOf("docs/reference/TOMCAT-SETUP.md", "The optional health check"),
+  "haproxy",
+);
+const CHECK = BACKEND.replace(/^ *(backend|cookie|server) .*\n/gm, "");
 
 /** Debian's two admin applications, which have a context file each. */
 const ADD_MANAGERS = `
@@ -31,13 +40,41 @@ let [one, two, three] = [] as unknown as [SystemdServer, SystemdServer, SystemdS
 let crowd: Crowd;
 let plainFiles: string[];
 
-const shownIn = (heading: string, language = "text"): string[] =>
-  blocksOf(sectionOf("docs/guides/TOMCAT.md", heading), language);
+/** They change if Tomcat restarts, or Apache restarts or reloads. */
+const tomcatPids = () => site.onAll("systemctl show -P MainPID tomcat10");
+const apacheLog = () => site.onAll("journalctl -qu apache2");
+
+/** Runs `work` while more users log in and out, and keep WebSockets open. No Tomcat may restart. */
+async function expectUnnoticed(work: () => Promise<void>): Promise<void> {
+  const [pids, customers, sockets] = [
+    await tomcatPids(),
+    new Customers(site.url),
+    new Sockets(site.url, 6),
+  ];
+  await until("customers have logged in", () => customers.counts.logins >= 6, MINUTES);
+  try {
+    await work();
+    expect(await harm()).toEqual(NO_HARM);
+  } finally {
+    await Promise.all([customers.leave(), sockets.leave()]);
+  }
+  expect([...customers.faults, ...(await sockets.leave())]).toEqual([]);
+  expect(await tomcatPids()).toEqual(pids);
+}
+
+/** A user with one item, who does not click by itself. */
+async function idleUser(): Promise<() => Promise<string>> {
+  const browser = new Browser();
+  await browser.get(`${site.url}/shop/cart`, { method: "POST" });
+  return async () => (await browser.get(`${site.url}/shop/cart`)).text;
+}
+
+const exitsOf = (outputs: string[]): number[] => outputs.map((it) => Number(/\d+/.exec(it)![0]));
 
 /** Each user must click once more, to show what the last restart has done. */
 async function harm(): Promise<ReturnType<Crowd["takeHarm"]>> {
   const { requests } = crowd;
-  await until("the users have clicked", () => crowd.requests > requests + 800, 2 * MINUTES);
+  await until("the users have clicked", () => crowd.requests > requests + 2 * USERS, 2 * MINUTES);
   return crowd.takeHarm();
 }
 
@@ -52,10 +89,12 @@ describe.skipIf(whyNot)("a site with users", { timeout: 15 * MINUTES }, () => {
     await site.open(3);
     [one, two, three] = site.machines as [SystemdServer, SystemdServer, SystemdServer];
     await site.onAll(ADD_MANAGERS);
+    for (const machine of site.machines)
+      machine.write(VIRTUAL_HOST, PLAIN_PROXY.replace("\n", " upgrade=websocket\n"));
     for (const machine of [one, two]) await machine.run("systemctl start tomcat10 apache2");
     for (const machine of [one, two]) await untilPasses(machine, "curl -fs localhost/shop/");
     await site.balanceBy(OLD_CHECK);
-    crowd = new Crowd(site.url, 400);
+    crowd = new Crowd(site.url, USERS);
     plainFiles = await site.files();
   }, 10 * MINUTES);
 
@@ -64,38 +103,53 @@ describe.skipIf(whyNot)("a site with users", { timeout: 15 * MINUTES }, () => {
     await site.close();
   }, 6 * MINUTES);
 
-  test("a job must say whether requests are held, and changes nothing before", async () => {
-    const output = await site.try(SETUP);
-    expect(output).toMatch(/^exit 1.*SM_SITE_HOLD\).*Nothing was changed/s);
-    expect(blocksIn(output)).toEqual(shownIn("2. Connect the site").slice(0, 1));
-    expect(await site.files()).toEqual(plainFiles);
+  test("a dry run changes no file, and reloads no proxy", async () => {
+    const log = await apacheLog();
+    expect(await site.try(`${SETUP} --dry-run`)).toMatch(
+      /^exit 0.*web2: will .*connect the running Tomcat.*Nothing was changed/s,
+    );
+    expect([await site.files(), await apacheLog()]).toEqual([plainFiles, log]);
     await two.run("test ! -e /usr/bin/session-mesh");
   });
 
-  test("setup harms no user, although it is interrupted and its step is killed", async () => {
-    const outputs = [await site.follow(SETUP, /web2: Installing/)];
-    outputs.push(await site.follow(SETUP, /web1: Stopped Tomcat/));
-    const killing = killStepInStop(two);
-    outputs.push(await site.try(`${SETUP} --held`));
-    await killing;
-    outputs.push(await site.follow(SETUP));
-    expect(
-      outputs.map((each) => each.split("\n")[0]),
-      outputs.join("\n"),
-    ).toEqual([130, 130, 1, 0].map((code) => `exit ${code}`));
-    expect(await harm()).toEqual(NO_HARM);
+  test("setup goes unnoticed with no edit, although it is interrupted and its step is killed", async () => {
+    const outputs: string[] = [];
+    await expectUnnoticed(async () => {
+      outputs.push(await site.follow(SETUP, /web2: Installing/));
+      outputs.push(await site.follow(SETUP, /web1: .*moved/));
+      const killing = two.run(
+        `until grep -q MeshManager /etc/tomcat10/context.xml; do sleep 0.05; done; ${KILL_STEP}`,
+      );
+      outputs.push(await site.try(SETUP));
+      await killing;
+      outputs.push(await site.try(SETUP));
+      expect(exitsOf(outputs), outputs.join("\n")).toEqual([130, 130, 1, 0]);
+    });
     expect(outputs.join()).not.toMatch(/smjoin|manager\b/);
     expect(await two.run("journalctl")).not.toContain("smjoin");
+    expect(outputs[3]).toMatch(/a deploy works in place.*add the line proxy=apache2/s);
+    expect(blocksIn(outputs[3]!)).toEqual([CHECK]);
+  });
 
-    const [backend = ""] = shownIn("3. Turn on the health check", "haproxy");
-    expect(blocksIn(outputs[3]!)).toEqual([
-      backend.replace(/^ *(backend|cookie|server) .*\n/gm, ""),
-    ]);
+  test("the first deploy needs no health check, and harms no user", async () => {
+    const output = await site.try("session-mesh deploy shop-2.war");
+    expect(output).toMatch(/^exit 0/);
+    expect(await harm()).toEqual(NO_HARM);
+  });
+
+  test("with the optional check, the users of a Tomcat that stops keep their sessions", async () => {
+    await site.balanceBy(CHECK);
+    for (const machine of [one, two])
+      await untilPasses(machine, "session-mesh doctor | grep -q 'gets a health check every'");
+    expect(await site.try("session-mesh roll systemctl restart tomcat10")).toMatch(/^exit 0/);
+    expect(await harm()).toEqual(NO_HARM);
   });
 
   test("a second setup finds nothing to do", async () => {
     const files = await site.files();
-    expect(await site.try(SETUP)).toMatch(/^exit 0.*web1: is set up already.*Done/s);
+    expect(await site.try(SETUP)).toMatch(
+      /^exit 0.*web1: is set up already.*checks every host.*Done/s,
+    );
     expect(await site.files()).toEqual(files);
   });
 
@@ -109,11 +163,6 @@ describe.skipIf(whyNot)("a site with users", { timeout: 15 * MINUTES }, () => {
     expect(await site.statusOf(path)).toBe(404);
   });
 
-  test("the first deploy harms no user", async () => {
-    expect(await site.try("session-mesh deploy shop-2.war")).toMatch(/^exit 0/);
-    expect(await harm()).toEqual(NO_HARM);
-  });
-
   test("setup adds a machine whose Redis has the usual port, once it has the same WAR", async () => {
     three.start("redis-server --port 6379 --save ''");
     await three.run("systemctl start tomcat10 apache2");
@@ -123,10 +172,10 @@ describe.skipIf(whyNot)("a site with users", { timeout: 15 * MINUTES }, () => {
     );
     await three.run("cp shop-2.war /var/lib/tomcat10/webapps/shop.war; systemctl restart tomcat10");
     await untilPasses(three, "curl -fs localhost/shop/");
+    expect(await site.try("session-mesh setup web3")).toMatch(/^exit 0.*Add web3 to the load/s);
     site.servers.push("10.0.0.3:80");
-    const output = await site.follow("session-mesh setup web3");
-    expect(output).toMatch(/^exit 0/);
-    expect(output).not.toMatch(/web[12]: Stopp/);
+    await site.balanceBy(CHECK);
+    await untilPasses(three, "session-mesh doctor | grep -q 'gets a health check every'");
     expect(one.read("/etc/session-mesh/site.conf")).toContain('hosts="web1 web2 web3"');
     expect(await harm()).toEqual(NO_HARM);
   });
@@ -148,11 +197,12 @@ describe.skipIf(whyNot)("a site with users", { timeout: 15 * MINUTES }, () => {
     expect(await site.try(back)).toMatch(/^exit 1.*web2: has this package already/s);
     await killing;
     expect(await site.try(back)).toMatch(/^exit 0.*web3: has this package already/s);
-    for (const machine of site.machines)
-      expect((await machine.try("session-mesh upgrade")).output).toContain("unknown command");
+    const digest = "md5sum </usr/lib/session-mesh/dist/main.js";
+    const older = await site.onAll(digest);
+    expect(new Set(older).size).toBe(1);
     await one.run("dpkg -i session-mesh.deb");
     expect(await site.try("session-mesh upgrade session-mesh.deb")).toMatch(/^exit 0/);
-    for (const machine of site.machines) await machine.run("session-mesh upgrade --help");
+    expect(await site.onAll(digest)).not.toContain(older[0]);
     await one.run("session-mesh status --wait 60");
     expect(await harm()).toEqual(NO_HARM);
   });
@@ -166,17 +216,26 @@ describe.skipIf(whyNot)("a site with users", { timeout: 15 * MINUTES }, () => {
     await untilPasses(three, "curl -fs localhost/shop/");
   });
 
-  test("remove restores every file, fails no request, and logs each user out once", async () => {
-    const remove = "session-mesh remove";
-    expect(await site.try(remove)).toMatch(
-      /^exit 1\nThe removal logs all users out.*SM_SETUP_LIVE/s,
-    );
-    expect(await site.follow(`${remove} --discard-sessions`, /web2: Restarting/)).toMatch(
-      /^exit 130/,
-    );
-    expect(await site.follow(`${remove} --discard-sessions`)).toMatch(/^exit 0/);
-    await site.balanceBy(OLD_CHECK);
-    expect(await harm()).toEqual({ ...NO_HARM, logouts: 400 });
+  test("remove logs nobody out, although it is interrupted, and later restores every file", async () => {
+    const age = "touch -c -d '-31 minutes' /etc/session-mesh/left";
+    const [comesBack] = [await idleUser(), await idleUser()];
+    await expectUnnoticed(async () => {
+      const outputs = [await site.follow(REMOVE, /web1: The Tomcat in/)];
+      outputs.push(await site.try(REMOVE));
+      expect(exitsOf(outputs), outputs.join("\n")).toEqual([130, 0]);
+      expectShown("TOMCAT-MAINTENANCE", "Remove session-mesh", outputs[1]!);
+      expect(await comesBack()).toBe("1");
+      expect(await harm()).toEqual(NO_HARM);
+
+      await one.run(age);
+      expect(await site.try(REMOVE)).toMatch(/^exit 0.*Not finished/s);
+      await site.onAll(age);
+      expect(await site.follow(REMOVE, /Waiting for the end of the health/)).toMatch(/^exit 130/);
+      await site.balanceBy(OLD_CHECK);
+      expect(await site.follow(REMOVE, /web2: Stopped the sidecar/)).toMatch(/^exit 130/);
+      expect(await site.try(REMOVE)).toMatch(/^exit 0.*Done/s);
+    });
+    expect(await comesBack()).toBe("1");
     expect(await site.files()).toEqual(plainFiles);
     await two.run("test ! -e /usr/bin/session-mesh");
     await one.run("test ! -e /etc/session-mesh/site.conf");

@@ -20,6 +20,9 @@ export const VIRTUAL_HOST = "/etc/apache2/shop.conf";
 export const PLAIN_PROXY = "ProxyPass /shop http://127.0.0.1:8080/shop\n";
 export const OLD_CHECK = "option httpchk GET /shop/\noption redispatch\ndefault-server check";
 
+/** Kills the step that runs on a machine, as a crash would. */
+export const KILL_STEP = "systemctl kill --kill-whom=main --signal=KILL session-mesh-step";
+
 const PREPARE = `
   for n in 1 2 3; do echo "10.0.0.$n web$n"; done >>/etc/hosts
   mkdir -p -m 700 .ssh; mv /tmp/key .ssh/id_ed25519; chmod 600 .ssh/id_ed25519
@@ -53,6 +56,12 @@ export const USE_ARCHIVE = `
 
 export function whyNoPlainSite(): Promise<string | undefined> {
   return whyNoSite("/usr/sbin/sshd", "/usr/bin/sudo", "/usr/lib/apache2/modules/mod_jk.so");
+}
+
+/** A failed test shows what each of its commands has printed. */
+function logged(command: string, result: string): string {
+  console.log(`${new Date().toISOString()} ${command}\n${result}`);
+  return result;
 }
 
 const HAPROXY = ["/usr/sbin/haproxy", "-db", "-f"];
@@ -134,28 +143,28 @@ export class PlainSite {
   /** The exit code, and then the output. */
   async try(command: string): Promise<string> {
     const { code, output } = await this.admin.try(`${command} 2>&1`);
-    return `exit ${code}\n${output}`;
+    return logged(command, `exit ${code}\n${output}`);
   }
 
   /**
-   * Runs a command at a terminal as the guide's reader does, who reloads HAProxy with each block that
-   * it prints. `stopAt` presses Ctrl-C once the output matches. Returns what `try` does.
+   * Runs a command at a terminal as a reader of the manual does, who gives HAProxy the hold if it is
+   * asked for, and answers each question with yes. `stopAt` presses Ctrl-C once the output matches.
+   * Returns what `try` does.
    */
   async follow(command: string, stopAt?: RegExp): Promise<string> {
     const program = this.admin.start(`script -qefc '${command}' /dev/null`);
-    let [hasEnded, hasAnswered, hasReloaded] = [false, false, false];
+    let [hasEnded, answers] = [false, 0];
     void program.exited.then(() => (hasEnded = true));
     for (; !hasEnded && !stopAt?.test(program.stdout); await sleep(100)) {
-      const block = blocksIn(program.stdout).at(-1) ?? "";
-      if (!hasAnswered && (hasAnswered = program.stdout.includes("[yes/no]"))) {
-        await this.balanceBy(block);
-        program.child.stdin!.write("yes\n");
-      }
-      if (!hasReloaded && (hasReloaded = program.stdout.includes("Then reload HAProxy")))
-        await this.balanceBy(block);
+      const question = program.stdout.match(/.*\[yes\/no\]/g)?.[answers];
+      if (question === undefined) continue;
+      if (question.includes("Reload HAProxy"))
+        await this.balanceBy(blocksIn(program.stdout).at(-1)!);
+      program.child.stdin!.write("yes\n");
+      answers += 1;
     }
     if (!hasEnded) program.child.stdin!.write("\x03");
-    return `exit ${await program.exited}\n${program.output.replaceAll("\r", "")}`;
+    return logged(command, `exit ${await program.exited}\n${program.output.replaceAll("\r", "")}`);
   }
 
   /** Reloads HAProxy with these lines in its backend. */

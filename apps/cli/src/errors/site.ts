@@ -62,10 +62,6 @@ export const SITE_ERRORS = {
     problem: "{file} has a <Cluster>.",
     remedy: "See docs/guides/TOMCAT-APPLICATION.md#coming-from-deltamanager.",
   },
-  SM_SITE_WHICH_APP: {
-    problem: "Cannot choose the main application among: {names}.",
-    remedy: "Name it with `--app`.",
-  },
   SM_SITE_NO_APP: {
     problem: "Its Tomcat has no application {app} whose sessions would be shared.",
     remedy:
@@ -84,36 +80,33 @@ export const SITE_ERRORS = {
     problem: "{app} has another `sessionMeshInstance` than on {other}, so it would share nothing.",
     remedy: "Give both the same line in conf/catalina.properties.",
   },
-  SM_SITE_NO_APACHE: {
-    problem: "apache2.service does not run.",
-    remedy: "Start it, or for another proxy follow docs/guides/TOMCAT-BY-HAND.md.",
-  },
   SM_SITE_APACHE_FILE: {
     problem: "Apache does not take {file} ({reason}).",
-    remedy: "Correct its configuration, or follow docs/guides/TOMCAT-BY-HAND.md.",
-  },
-  SM_SITE_APACHE_BALANCES: {
-    problem: "Its Apache passes the application to a balancer, or to another Tomcat.",
-    remedy: "Follow docs/guides/TOMCAT-BY-HAND.md.",
-  },
-  SM_SITE_APACHE_NO_SITE: {
-    problem: "Its Apache has passed no front page on to its Tomcat.",
     remedy:
-      "Name the virtual host with `--site` and `--port`, or follow docs/guides/TOMCAT-BY-HAND.md.",
+      "Only health checks need it, so correct Apache's configuration before you add those, and run the same command again.",
   },
   /** The jar refuses those paths too, so this matters only while no application with it runs. */
   SM_SITE_ROUTE_WIDE: {
     problem: "Apache still passes on the paths below the readiness route, by {file} ({reason}).",
     remedy: "Correct that, and run `session-mesh tomcat install` as root again.",
   },
-  SM_SITE_ROUTE_HIDDEN: {
-    problem: "On port {port}, {obstacle} hides the readiness route.",
-    remedy: "Put the lines below into {place}, and run this command again.",
-  },
-  SM_SITE_CANNOT_ASK: {
-    problem: "This machine cannot ask the host whether it serves: {seen}.",
+  SM_SITE_NEEDS_RESTART: {
+    problem: "Its Tomcat cannot be connected while it runs, because {reason}.",
     remedy:
-      "Let this machine reach the host's Apache, name the way with `--site` and `--port`, or set CURL_CA_BUNDLE for a private certificate.",
+      "Add `--restart`, after you have read docs/guides/TOMCAT-BY-HAND.md#setup-with-a-restart.",
+  },
+  SM_SITE_WHICH_PROXY: {
+    problem: "If {unit} stands in front of Tomcat, it answers with errors during Tomcat's restart.",
+    remedy: "Add `--proxy {unit}` to stop it meanwhile with all its sites, or else `--proxy none`.",
+  },
+  SM_SITE_REMOVAL_LOGS_OUT: {
+    problem:
+      "Only a restart can disconnect its Tomcat, because {reason}, and sessions may be live.",
+    remedy: "Add `--discard-sessions`, which logs all users out.",
+  },
+  SM_SITE_REMOVAL_STOPPED: {
+    problem: "The Tomcat in {base} is stopped, so it cannot take over its users' sessions.",
+    remedy: "Start it, or add `--discard-sessions`, which logs all users out.",
   },
   SM_SITE_HOLD: {
     problem: "The site has sessions, and it is not confirmed that HAProxy holds their requests.",
@@ -128,19 +121,10 @@ export const SITE_ERRORS = {
     problem: "After {seconds} s, these sidecars are not ready: {nodes}.",
     remedy: "Run `session-mesh doctor` there, and then the same command again.",
   },
-  SM_SITE_NO_CHECKS: {
-    problem: "After {minutes} minutes, the load balancer does not check {hosts} regularly.",
-    remedy: "Reload it with the lines above, and run the same command again.",
-  },
-  SM_SITE_SLOW_CHECKS: {
-    problem: "Its health checks come every {seconds} s, so requests would fail when Tomcat stops.",
-    remedy:
-      "Delete `inter` and `fall` from HAProxy's server lines, or see docs/guides/PROXIES.md#slow-health-checks, and run the same command again.",
-  },
   SM_SITE_STILL_CHECKED: {
     problem: "After {minutes} minutes, the readiness route of {hosts} is still being checked.",
     remedy:
-      "Reload HAProxy with the lines above, stop any monitor of that route, and run the same command again.",
+      "Give the load balancer its old health check, stop any monitor of that route, and run the same command again.",
   },
   SM_SITE_PACKAGE_FILE: {
     problem: "{file} is not a .deb, an .rpm or a tarball of session-mesh ({reason}).",
@@ -152,7 +136,7 @@ export const SITE_ERRORS = {
   },
   SM_SITE_PACKAGE_FORM: {
     problem: "It has session-mesh from a .{form} file, which only another such file can replace.",
-    remedy: "Use the .{form} of this version. Hosts without that package manager take it too.",
+    remedy: "Use the .{form} of this version, which hosts without that package manager take too.",
   },
   SM_SITE_VERSION_GAP: {
     problem: "It runs session-mesh {installed}, which cannot share a cluster with {version}.",

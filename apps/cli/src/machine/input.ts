@@ -17,6 +17,10 @@ export async function ask(question: string): Promise<string> {
   return (value as string).trim();
 }
 
+/** False without a terminal. */
+export const confirms = async (question: string): Promise<boolean> =>
+  canAsk() && /^y(es)?$/i.test(await ask(`${question} [yes/no] `));
+
 export async function readToken(): Promise<Token> {
   return decodeToken(process.stdin.isTTY ? await readPasted() : await readPiped());
 }

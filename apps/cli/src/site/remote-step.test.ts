@@ -3,6 +3,7 @@ import { shownOf } from "./remote-step.js";
 
 test.each([
   "/manager serves.",
+  "/manager: moved 0 of 0 sessions",
   "/host-manager: adopted 2 of 2 sessions.",
   "/etc/tomcat10/Catalina/localhost/manager.xml has a <Manager> of its own, so",
   "Waiting up to 120 s for /host-manager, /manager",

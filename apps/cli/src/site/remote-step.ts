@@ -6,7 +6,7 @@ import { afterMark, type Host } from "../rollout/host.js";
 import { STEP_UNIT as UNIT } from "../rollout/proxy-script.js";
 import { causeOf, quoted, type Result, type Started } from "../rollout/ssh.js";
 import { isAdminPath } from "../tomcat/local/application.js";
-import { MARK, type Message, programOf, STEP_VARIABLE } from "./stage.js";
+import { MARK, type Message, NOTE, programOf, STEP_VARIABLE } from "./stage.js";
 
 /** The step of an interrupted run goes on by itself, and must end first. */
 export const AWAIT_EARLIER_STEP: string = `until [ "$(systemctl show -p ActiveState --value ${UNIT})" = inactive ]; do sleep 1; done`;
@@ -44,7 +44,7 @@ export class RemoteStep {
       `exec systemd-run --quiet --pipe --wait --collect --unit=${UNIT}`,
       // If the step is killed, dpkg may end its work, and `recover` starts what is stopped.
       `-p KillMode=process -p TimeoutStopSec=${RECOVERY_SECONDS}`,
-      `-p ${quoted(`ExecStopPost=${program("recover")}`)} ${program(name)}`,
+      `-p ${quoted(`ExecStopPost=/bin/sh -c "test ! -e ${NOTE} || exec ${program("recover")}"`)} ${program(name)}`,
     ];
     [this.#host, this.#name] = [host.name, name];
     this.#ssh = host.startAsRoot(`${AWAIT_EARLIER_STEP}; ${words.join(" ")}`);
@@ -98,7 +98,7 @@ function parse(json: string): Message | undefined {
 const CHANGED_FILE = /^(Wrote|Created|Removed|  The Connector on) |^Nothing changed\.$/;
 const ADMIN_APP = /(^|\/)\/?(host-)?manager(\.xml)?[ :/]/;
 const IS_WELL =
-  / (serves\.|will save|adopted (\d+) of \2 |there was no|no session had|keeps its own|has a <Manager>)/;
+  / (serves\.|will save|\w+ed (\d+) of \2 |there was no|no session had|keeps its own|has a <Manager>)/;
 
 /** Leaves out the list of changed files, and Tomcat's two admin applications while they are well. */
 export function shownOf(line: string): string | undefined {

@@ -9,7 +9,7 @@ import { quoted } from "../rollout/ssh.js";
 
 const HEADER = "# From `session-mesh setup`. Its names are in docs/reference/TOMCAT-RELEASES.md.\n";
 
-const NAMES = ["hosts", "app", "site", "port", "sudo", "tomcat", "wait"] as const;
+const NAMES = ["hosts", "app", "site", "port", "proxy", "sudo", "tomcat", "wait"] as const;
 
 function valuesOf(site: Site): [name: string, value: string][] {
   const texts = { ...site, hosts: site.hosts.join(" "), sudo: site.sudo ? "yes" : undefined };

@@ -3,14 +3,16 @@ import {
   applicationProblems,
   checkOf,
   clockProblems,
-  mainApps,
+  frontProxyOf,
+  mainApp,
   type Problem,
   versionBetween,
-  waysToAsk,
+  wayToAsk,
   whyNotBeside,
 } from "./setup-checks.js";
-import type { Port } from "./steps/apache-trial.js";
+import type { Port } from "./steps/apache-probe.js";
 import type { HostFacts, SharedApp } from "./steps/inspect.js";
+import type { LocalProxy } from "./steps/local-proxy.js";
 import type { Machine } from "./steps/machine-facts.js";
 
 const app = (name: string, more: Partial<SharedApp> = {}) =>
@@ -27,19 +29,14 @@ const app = (name: string, more: Partial<SharedApp> = {}) =>
 const port = (number: number, more: Partial<Port>): Port => ({
   port: number,
   isTls: number === 443,
-  isUsed: true,
-  names: ["shop"],
-  apps: ["/shop"],
   openFor: ["", "shop"],
-  isOpenByAddress: true,
-  statuses: [404],
-  ifHidden: `hidden on ${number}`,
+  obstacle: "",
+  file: undefined,
   ...more,
 });
 
 interface Host {
   readonly apps?: SharedApp[];
-  readonly ports?: Port[];
   readonly isConnected?: boolean;
   readonly failed?: string[];
   readonly running?: string[];
@@ -47,9 +44,9 @@ interface Host {
 
 const siteOf = (...hosts: Host[]) =>
   new Map(
-    hosts.map(({ apps = [], ports, ...more }, at) => [
+    hosts.map(({ apps = [], ...more }, at) => [
       `web${at + 1}`,
-      { tomcat: { apps, ...more }, ports } as unknown as HostFacts,
+      { tomcat: { apps, ...more } } as unknown as HostFacts,
     ]),
   );
 
@@ -59,11 +56,15 @@ const idsOf = (problems: Problem[]): string[] =>
 describe("applications", () => {
   const root = app("/", { isStock: true, war: undefined, code: undefined });
 
-  test("the main one is the only one with code that Apache passes on", () => {
-    const ports = [port(80, {})];
-    expect(mainApps(siteOf({ apps: [root, app("/shop")] }))).toEqual(["/shop"]);
-    expect(mainApps(siteOf({ apps: [app("/api"), app("/shop")], ports }))).toEqual(["/shop"]);
-    expect(mainApps(siteOf({ apps: [app("/api"), app("/mail")], ports }))).toHaveLength(2);
+  test("the main one is the only one with code, and among several there is none", () => {
+    expect(mainApp(siteOf({ apps: [root, app("/shop")] }))).toBe("/shop");
+    expect(mainApp(siteOf({ apps: [root] }))).toBe("/");
+    expect(mainApp(siteOf({ apps: [app("/api"), app("/shop")] }))).toBeUndefined();
+  });
+
+  test("without a main one, each must have the same instance name", () => {
+    const site = siteOf({ apps: [app("/api")] }, { apps: [app("/api", { sharedName: "b@/api" })] });
+    expect(idsOf(applicationProblems(site, undefined))).toEqual(["web2 OTHER_INSTANCE"]);
   });
 
   test.each<[string, SharedApp[], string[]]>([
@@ -97,27 +98,41 @@ describe("applications", () => {
 });
 
 describe("Apache's ports", () => {
-  const hosts = ["web1", "web2"];
+  const routesOf = (...hosts: Port[][]) => hosts.map((ports) => ({ ports, lines: "" }));
+  const judge = (...hosts: Port[][]) =>
+    checkOf({ hosts: [] }, new Map(routesOf(...hosts).map((each, at) => [`web${at + 1}`, each])));
 
   test("the check has no Host header unless one host needs it", () => {
-    const open = { ports: [port(80, {})] };
-    expect(checkOf(siteOf(open, open), { hosts }).check.name).toBeUndefined();
-    const named = { ports: [port(80, { openFor: ["shop"] })] };
-    expect(checkOf(siteOf(open, named), { hosts }).check.name).toBe("shop");
+    expect(judge([port(80, {})], [port(80, {})]).check.name).toBeUndefined();
+    const { check, hidden } = judge([port(80, {})], [port(80, { openFor: ["shop"] })]);
+    expect([check.name, hidden]).toEqual(["shop", []]);
   });
 
-  test("only a port that has users must have the route", () => {
-    const problemsWith = (isUsed: boolean) =>
-      checkOf(siteOf({ ports: [port(80, { isUsed, openFor: [] }), port(443, {})] }), { hosts });
-    expect(problemsWith(false).problems).toEqual([]);
-    expect(problemsWith(true).problems).toEqual([["web1", "hidden on 80"]]);
+  test("a port that hides the route under every name is reported", () => {
+    const { hidden } = judge([port(80, { openFor: [] }), port(443, {})]);
+    expect(hidden).toMatchObject([{ host: "web1", port: 80 }]);
   });
 
-  test("the hosts are asked by the port of their users first, and only by a way that all have", () => {
-    const ports = [port(8_000, { isUsed: false, openFor: [] }), port(443, {})];
-    expect(waysToAsk(siteOf({ ports }))).toEqual([{ site: "https://shop" }, { port: 8_000 }]);
-    expect(waysToAsk(siteOf({ ports }, { ports: ports.slice(0, 1) }))).toEqual([{ port: 8_000 }]);
+  test("the hosts are asked by HTTP if possible, and only by a way that all have", () => {
+    const ports = [port(443, {}), port(8_000, {})];
+    expect(wayToAsk(routesOf(ports))).toEqual({ port: 8_000 });
+    expect(wayToAsk(routesOf(ports, ports.slice(0, 1)))).toEqual({ site: "https://shop" });
   });
+});
+
+test.each([
+  [["apache2:here", "apache2:here"], "apache2"],
+  [["nginx:here", ""], "nginx"],
+  [["haproxy:balances apache2:here", "apache2:here"], "apache2"],
+  [["apache2:unknown nginx:here"], "nginx"],
+  [["apache2:unknown"], "apache2"],
+  [["nginx:balances", "nginx:here"], undefined],
+  [["nginx:balances apache2:unknown"], undefined],
+  [["", ""], undefined],
+])("with the proxies %j, the one in front of Tomcat is %s", (hosts, expected) => {
+  const proxiesOf = (text: string) =>
+    [...text.matchAll(/(\w+):(\w+)/g)].map(([, unit, leads]) => ({ unit, leads }) as LocalProxy);
+  expect(frontProxyOf(hosts.map(proxiesOf))?.unit).toBe(expected);
 });
 
 test("clocks are compared with each other, and not with this machine's", () => {

@@ -1,9 +1,10 @@
-/** Judges whether the hosts make one site, and how its Apaches can be asked. No I/O. */
+/** Judges whether the hosts make one site, and what its proxies need. No I/O. */
 import { errorMessage } from "../errors.js";
 import type { Site } from "../rollout/site-file.js";
 import type { Check } from "./balancer.js";
-import type { Port } from "./steps/apache-trial.js";
+import type { ApacheRoute, Port } from "./steps/apache-probe.js";
 import type { HostFacts, SharedApp } from "./steps/inspect.js";
+import type { LocalProxy } from "./steps/local-proxy.js";
 import type { Machine } from "./steps/machine-facts.js";
 
 /** Clocks that differ by more have no NTP, and will drift until the sidecars refuse each other. */
@@ -51,23 +52,20 @@ export function clockProblems(aheadMs: ReadonlyMap<string, number>): Problem[] {
   });
 }
 
-/** The only application that can be meant, or else the names to choose from. */
-export function mainApps(facts: Facts): string[] {
+/** The only application that can be meant. Without one, a host serves when all its applications do. */
+export function mainApp(facts: Facts): string | undefined {
   const apps = [...facts.values()].flatMap(({ tomcat }) => tomcat?.apps ?? []);
-  const passedOn = [...facts.values()].flatMap(({ ports = [] }) => ports.flatMap((it) => it.apps));
-  const tests = [
-    ({ isStock }: SharedApp) => !isStock,
-    ({ path }: SharedApp) => passedOn.includes(path),
-  ];
-  const narrowed = tests.reduce((all, test) => (all.some(test) ? all.filter(test) : all), apps);
-  return [...new Set(narrowed.map(({ name }) => name))];
+  const own = apps.filter(({ isStock }) => !isStock);
+  const [name = "/", other] = new Set((own.length > 0 ? own : apps).map((each) => each.name));
+  return other === undefined ? name : undefined;
 }
 
-export function applicationProblems(facts: Facts, app: string): Problem[] {
-  const named = app.includes("/") ? app.replace(/(?<=.)\/$|##.*/, "") : `/${app}`;
-  const lacking = [...facts]
-    .filter(([, { tomcat }]) => tomcat && !tomcat.apps.some(({ name }) => name === named))
-    .map(([host]): Problem => [host, errorMessage("SM_SITE_NO_APP", { app })]);
+export function applicationProblems(facts: Facts, app: string | undefined): Problem[] {
+  const named = app && (app.includes("/") ? app.replace(/(?<=.)\/$|##.*/, "") : `/${app}`);
+  const lacking = [...facts].flatMap(([host, { tomcat }]): Problem[] => {
+    const lacks = app && tomcat && !tomcat.apps.some(({ name }) => name === named);
+    return lacks ? [[host, errorMessage("SM_SITE_NO_APP", { app })]] : [];
+  });
   const differing = pairsOf(facts).flatMap(({ host, own, other, theirs }) => {
     // A connected site may be in the middle of a deploy.
     if (own.tomcat?.isConnected && theirs.tomcat?.isConnected) return [];
@@ -76,7 +74,7 @@ export function applicationProblems(facts: Facts, app: string): Problem[] {
       const values = { app: ours.name, other };
       if (twin?.sharedName === ours.sharedName)
         return differ(ours, twin) ? [[host, errorMessage("SM_SITE_OTHER_WAR", values)]] : [];
-      const isApart = twin && ours.name === named;
+      const isApart = twin && (named ? ours.name === named : !ours.isStock);
       return isApart ? [[host, errorMessage("SM_SITE_OTHER_INSTANCE", values)]] : [];
     });
   });
@@ -102,39 +100,45 @@ function differ(a: SharedApp, b: SharedApp): boolean {
   return a.code !== b.code;
 }
 
-/** The `Host` header under which every port that serves users also has the route. */
-export function checkOf(facts: Facts, site: Site): { check: Check; problems: Problem[] } {
-  const all = [...facts].flatMap(([host, { ports = [] }]) => ports.map((it) => ({ host, ...it })));
-  const used = all.filter(({ isUsed }) => isUsed);
+/** The `Host` header under which most ports have the route, and the ports that hide it even so. */
+export function checkOf(
+  site: Site,
+  routes: ReadonlyMap<string, ApacheRoute>,
+): { check: Check; hidden: (Port & { host: string })[] } {
+  const all = [...routes].flatMap(([host, { ports }]) => ports.map((it) => ({ host, ...it })));
   const given = site.site?.replace(/^https?:\/\/|:\d+$/g, "");
-  const names = given ? [given] : ["", ...used.flatMap((port) => port.names)];
-  const hidingFor = (name: string) => used.filter(({ openFor }) => !openFor.includes(name));
-  const name = names.find((each) => hidingFor(each).length === 0);
-  const hiding = name === undefined ? hidingFor(names[1] ?? names[0]!) : [];
-  const problems = hiding.map(({ host, ...port }): Problem => [host, port.ifHidden]);
-  const check = {
-    name: name || undefined,
-    hasTls: used.some(({ isTls }) => isTls),
-    hasOtherPorts: new Set(all.map(({ port }) => port)).size > 1,
-  };
-  return { check, problems };
+  const hidingFor = (name: string) => all.filter(({ openFor }) => !openFor.includes(name));
+  const [name = ""] = (given ? [given] : ["", ...all.flatMap(({ openFor }) => openFor)]).sort(
+    (a, b) => hidingFor(a).length - hidingFor(b).length,
+  );
+  const check = { name: name || undefined, hasTls: all.some(({ isTls }) => isTls) };
+  return { check, hidden: hidingFor(name) };
 }
 
-/** The values of `site` and `port` with which all hosts have the route, the best first. */
-export function waysToAsk(facts: Facts): Pick<Site, "site" | "port">[] {
-  const rank = ({ isUsed, isTls }: Port): number => (isUsed ? Number(isTls) : 2 + Number(isTls));
-  const waysOf = ({ port, isTls, openFor, isOpenByAddress }: Port): string[] => {
-    const names = openFor.filter(Boolean).map((name) => (isTls ? `https://${name}` : name));
-    const own = port === (isTls ? 443 : 80) ? {} : { port };
-    const sites = [...(isOpenByAddress && !isTls ? [undefined] : []), ...names];
-    return sites.map((site) => JSON.stringify({ site, ...own }));
-  };
-  const [first = [], ...others] = [...facts.values()].flatMap(({ ports }) =>
-    ports ? [ports.toSorted((a, b) => rank(a) - rank(b)).flatMap(waysOf)] : [],
+/** The values of `site` and `port` with which all these Apaches have the route. HTTP comes first. */
+export function wayToAsk(routes: readonly ApacheRoute[]): Pick<Site, "site" | "port"> {
+  const waysOf = ({ port, isTls, openFor }: Port): string[] =>
+    openFor.flatMap((name) => {
+      const site = isTls ? `https://${name}` : name || undefined;
+      return isTls && !name
+        ? []
+        : JSON.stringify({ site, ...(port !== (isTls ? 443 : 80) && { port }) });
+    });
+  const [first = [], ...others] = routes.map(({ ports }) =>
+    ports.toSorted((a, b) => Number(a.isTls) - Number(b.isTls)).flatMap(waysOf),
   );
-  return first
-    .filter((way) => others.every((ways) => ways.includes(way)))
-    .map((way) => JSON.parse(way) as Pick<Site, "site" | "port">);
+  const way = first.find((each) => others.every((ways) => ways.includes(each)));
+  return JSON.parse(way ?? "{}") as Pick<Site, "site" | "port">;
+}
+
+/** The proxy that may stand in front of the hosts' Tomcats. One that balances on any host does not. */
+export function frontProxyOf(hosts: readonly (readonly LocalProxy[])[]): LocalProxy | undefined {
+  const all = hosts.flat();
+  const balancers = all.filter(({ leads }) => leads === "balances").map(({ unit }) => unit);
+  const others = all.filter(({ unit }) => !balancers.includes(unit));
+  return (
+    others.find(({ leads }) => leads === "here") ?? (balancers.length > 0 ? undefined : others[0])
+  );
 }
 
 /** Each version works beside the one before it. Returns the version to take first, if one is needed. */

@@ -22,6 +22,9 @@ export const programOf = (staged: Staged): string => `${treeOf(staged)}/bin/sess
 /** With this variable, the program runs that step instead of a command. */
 export const STEP_VARIABLE = "_SESSION_MESH_STEP";
 
+/** What a step has begun, and `recover` must complete. After a boot, nothing is left to do. */
+export const NOTE = "/run/session-mesh-step.json";
+
 /** Begins each line of JSON that a step writes. All other lines are for the administrator. */
 export const MARK = "session-mesh-step ";
 

@@ -5,7 +5,7 @@ import { get } from "node:http";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { NO_VISITORS } from "../../../../apps/cli/src/site/balancer.js";
+import { nginxLines, NO_VISITORS } from "../../../../apps/cli/src/site/balancer.js";
 import { mendingLines, routeText } from "../../../../apps/cli/src/site/steps/apache-route.js";
 import { narrowed } from "../../../../apps/cli/src/site/steps/narrow-route.js";
 import { freePort, whenOver } from "../../../kit/index.js";
@@ -134,6 +134,17 @@ describe.skipIf(missingProxy)("the readiness route behind a proxy", { timeout: 6
     );
     const pages = ["/shop/session-mesh/ready", "/files/META-INF/MANIFEST.MF"];
     expect(await passedOn(haproxy, [...SPELLINGS, ...BELOW, ...pages])).toEqual(pages);
+  });
+
+  test("nginx passes on only the route with the printed lines, which the manual shows", async () => {
+    const { port, arrivalOf, passedOn } = await startConnector();
+    const lines = nginxLines(connector("http", port)).join("\n");
+    const section = sectionOf("docs/reference/TOMCAT-SETUP.md", "The optional health check");
+    expect(blocksOf(section, "nginx")).toEqual([`${lines.replace(`:${port}`, ":8080")}\n`]);
+    const nginx = await serveNginx((address) => `server { listen ${address}; ${lines} }`);
+    expect(await arrivalOf(nginx, `${READY}?app=/shop`)).toContain(`GET ${READY}?app=/shop `);
+    expect(await arrivalOf(nginx, SPELLINGS[2]!)).toContain(`GET ${READY} `);
+    expect(await passedOn(nginx, BELOW)).toEqual([]);
   });
 
   test("our nginx.conf keeps visitors from each spelling", async () => {

@@ -1,32 +1,26 @@
-/**
- * Asks the running Apache where it sends a request. A plain Tomcat's 404 looks like Apache's own, so
- * the answer comes from a log that Apache keeps during the trial, of our requests only.
- */
+/** Asks the running Apache on which ports, and under which names, it passes the route on. */
 import { once } from "node:events";
-import { existsSync, readFileSync, rmSync } from "node:fs";
 import { connect, isIP, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect as connectTls } from "node:tls";
-import { setupError } from "../../host/setup-error.js";
 import { query, run } from "../../host/system.js";
+import { currentTomcat } from "../../tomcat/local/running-tomcat.js";
 import { ROLL_HEADER } from "../../tomcat/release/roll-facts.js";
-import { APACHE, addFile, removeFile, TRIAL_FILE } from "./apache-route.js";
+import { ROUTE } from "../stage.js";
+import { APACHE, connectorsOf, mendingLines } from "./apache-route.js";
 import { ownAddresses } from "./machine-facts.js";
 
-/** Its folder exists at every boot, so Apache starts even if a power failure has left the file. */
-const LOG = "/run/session-mesh-trial.log";
-const HEADER = "Session-Mesh-Trial";
-const NOTES = "%<{proxy-source-port}n %<{BALANCER_NAME}e %<{JK_WORKER_TYPE}n";
-const FORMAT = `%{${HEADER}}i %<s %v %<R ${NOTES} %<f`;
-
 const ANSWER_MS = 10_000;
-const POLL_MS = 50;
+const POLL_MS = 250;
 
-/** Until the reload has taken effect, the old workers answer, and do not log. */
-const RELOAD_MS = 30_000;
+/** Until a reload has taken effect, the old workers answer. */
+const RELOAD_MS = 5_000;
+
+/** With more virtual hosts, `--site` must name the right one. */
+const NAMES_MAX = 100;
 
 /** One address and port of Apache. */
-export interface Listener {
+interface Listener {
   readonly address: string;
   readonly port: number;
   readonly isTls: boolean;
@@ -34,48 +28,67 @@ export interface Listener {
   readonly files: ReadonlyMap<string, string>;
 }
 
-export interface Probe {
-  readonly method: "GET" | "HEAD";
-  readonly path: string;
-  /** Empty for no `Host` header, as in HAProxy's default check. */
-  readonly name: string;
-  readonly headers?: readonly string[];
+/** What one port of Apache does with the route. */
+export interface Port {
+  readonly port: number;
+  readonly isTls: boolean;
+  /** The `Host` headers with which the route reaches Tomcat. The empty one stands for none. */
+  readonly openFor: readonly string[];
+  /** What answers in Tomcat's place under the other names. */
+  readonly obstacle: string;
+  /** The file and line of its first virtual host. */
+  readonly file: string | undefined;
 }
 
-export interface Mapping {
-  readonly status: number;
-  readonly virtualHost: string;
-  /** Whether mod_proxy_http has sent the request on, so that the status is not Apache's own. */
-  readonly isPassedOn: boolean;
-  /** Whether mod_jk has taken the request. */
-  readonly isJk: boolean;
-  /** A balancer of mod_proxy or mod_jk has chosen the Tomcat, and may choose another next time. */
-  readonly isBalanced: boolean;
-  /** The URL that mod_proxy has asked. */
-  readonly target: URL | undefined;
+export interface ApacheRoute {
+  readonly ports: readonly Port[];
+  /** What a virtual host needs if it hides the route. */
+  readonly lines: string;
 }
 
-/** Runs `work` while Apache has `text` and the log. Apache is reloaded gracefully, twice. */
-export async function inTrial<Value>(text: string, work: () => Promise<Value>): Promise<Value> {
-  const log = `GlobalLog ${LOG} "${FORMAT}" "expr=-n req_novary('${HEADER}')"\n`;
-  rmSync(LOG, { force: true });
-  try {
-    addFile(TRIAL_FILE, text + log);
-    return await work();
-  } finally {
-    endTrial();
+/** Tomcat must be connected. Only then does its answer differ from Apache's own. */
+export async function probeRoute(plan: {
+  base: string;
+  name: string | undefined;
+}): Promise<ApacheRoute> {
+  const [connector] = connectorsOf(await currentTomcat(plan.base, "setup"));
+  const listeners = await findListeners();
+  for (const untilMs = performance.now() + RELOAD_MS; ; await sleep(POLL_MS)) {
+    const ports = await Promise.all(listeners.map((each) => probePort(each, plan.name)));
+    if (ports.some(({ openFor }) => openFor.length > 0) || performance.now() > untilMs)
+      return { ports, lines: mendingLines(connector!) };
   }
 }
 
-export function endTrial(): void {
-  removeFile(TRIAL_FILE);
-  rmSync(LOG, { force: true });
+async function probePort(listener: Listener, given: string | undefined): Promise<Port> {
+  const { port, isTls, files } = listener;
+  const openFor: string[] = [];
+  let obstacle = "";
+  for (const name of given ? [given] : ["", ...files.keys()].slice(0, NAMES_MAX)) {
+    const head = await ask(listener, name);
+    if (new RegExp(`^${ROLL_HEADER}:`, "im").test(head)) openFor.push(name);
+    else obstacle ||= obstacleOf(Number(/^HTTP\S+ (\d+)/.exec(head)?.[1]));
+  }
+  return {
+    port,
+    isTls,
+    openFor,
+    obstacle,
+    file: given ? files.get(given) : [...files.values()][0],
+  };
 }
 
-/** Those that other machines can reach. */
-export async function findListeners(): Promise<Listener[]> {
+function obstacleOf(status: number): string {
+  if (!status) return "a refused connection";
+  if (status === 401) return "a password";
+  if (status === 403) return "an access rule";
+  return status >= 300 && status < 400 ? "a redirect" : "a Location or a RewriteRule";
+}
+
+/** Those that other machines can reach. Without `ss`, it finds none, and the advice is less exact. */
+async function findListeners(): Promise<Listener[]> {
   const pid = run("systemctl", "show", "--property=MainPID", "--value", APACHE);
-  const sockets = run("ss", "-Hltnp")
+  const sockets = (query("ss", "-Hltnp") ?? "")
     .split("\n")
     .filter((line) => line.includes(`pid=${pid},`))
     .map((line) => splitPlace(line.split(/\s+/)[3]!))
@@ -134,47 +147,18 @@ async function speaksTls(address: string, port: number, name: string): Promise<b
   return isTls;
 }
 
-let probeCount = 0;
-
-/** Undefined if Apache gives no answer in HTTP. */
-export async function probe(listener: Listener, request: Probe): Promise<Mapping | undefined> {
-  for (const untilMs = performance.now() + RELOAD_MS; performance.now() < untilMs;) {
-    const id = String(++probeCount);
-    if (!(await send(listener, request, id))) return undefined;
-    for (let tries = 0; tries < 10; tries++) {
-      const lines = existsSync(LOG) ? readFileSync(LOG, "utf8").split("\n") : [];
-      const line = lines.find((each) => each.startsWith(`${id} `));
-      if (line) return mappingIn(line);
-      await sleep(POLL_MS);
-    }
-  }
-  const reason = "a reload has not made it log our requests";
-  throw setupError("SM_SITE_APACHE_FILE", { file: TRIAL_FILE, reason });
-}
-
-/** Node's own client cannot send HTTP/1.0, as HAProxy does. */
-async function send(listener: Listener, request: Probe, id: string): Promise<boolean> {
-  const { method, path, name, headers = [] } = request;
-  const socket = open(listener.address, listener.port, listener.isTls, name);
+/** Returns the start of the response. Node's own client cannot send HTTP/1.0, as HAProxy does. */
+async function ask({ address, port, isTls }: Listener, name: string): Promise<string> {
+  const socket = open(address, port, isTls, name);
   const host = name ? [`Host: ${name.includes(":") ? `[${name}]` : name}`] : [];
-  // With the roll's header, a connected Tomcat does not take the request for a health check.
-  const lines = [`${method} ${path} HTTP/1.0`, ...host, `${HEADER}: ${id}`, `${ROLL_HEADER}: 1`];
-  let hasAnswered = false;
-  socket.on("data", () => (hasAnswered = true)).write([...lines, ...headers, "", ""].join("\r\n"));
+  // With the roll's header, Tomcat does not take the request for a health check.
+  const lines = [`HEAD ${ROUTE} HTTP/1.0`, ...host, `${ROLL_HEADER}: 1`, "", ""];
+  let head = "";
+  socket.on("data", (bytes) => {
+    head += String(bytes);
+    if (head.includes("\r\n\r\n")) socket.destroy();
+  });
+  socket.write(lines.join("\r\n"));
   await once(socket, "close").catch(() => {});
-  return hasAnswered;
-}
-
-function mappingIn(line: string): Mapping {
-  const [, status, virtualHost = "", handler, source, balancer, jkWorker, file = ""] =
-    line.split(" ");
-  const url = file.startsWith("proxy:") ? file.slice("proxy:".length) : "";
-  return {
-    status: Number(status),
-    virtualHost,
-    isPassedOn: source !== "-",
-    isJk: handler === "jakarta-servlet",
-    isBalanced: balancer !== "-" || jkWorker === "lb",
-    target: URL.canParse(url) ? new URL(url) : undefined,
-  };
+  return head;
 }

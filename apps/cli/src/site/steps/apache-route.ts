@@ -1,9 +1,9 @@
 /** The one file that gives Apache the readiness route. The administrator's files stay as they are. */
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import { join } from "node:path";
+import { errorMessage } from "../../errors.js";
 import { hasContent, say, writeWhole } from "../../host/changes.js";
-import { setupError } from "../../host/setup-error.js";
 import { query, run } from "../../host/system.js";
 import { currentTomcat, readXml, type RunningTomcat } from "../../tomcat/local/running-tomcat.js";
 import { descendants } from "../../tomcat/local/xml.js";
@@ -11,7 +11,6 @@ import { ROUTE } from "../stage.js";
 
 export const APACHE = "apache2.service";
 export const ROUTE_FILE = "/etc/apache2/conf-enabled/session-mesh-ready.conf";
-export const TRIAL_FILE = "/etc/apache2/conf-enabled/session-mesh-trial.conf";
 
 /** The best first, because HTTP needs neither a secret nor a certificate. */
 const SCHEMES = ["http", "ajp", "https"] as const;
@@ -95,29 +94,35 @@ export function mendingLines(connector: Connector): string {
   </LocationMatch>`;
 }
 
-/** Leaves Apache and its files as they were if it refuses the text. */
-export function addFile(file: string, text: string): void {
+/** Returns false if Apache refuses the file. It is then as before, and the site works without it. */
+export async function writeRoute(base: string): Promise<boolean> {
+  const text = routeText(connectorsOf(await currentTomcat(base, "setup"))[0]!);
+  if (hasContent(ROUTE_FILE, text)) return true;
+  const before = existsSync(ROUTE_FILE) ? readFileSync(ROUTE_FILE, "utf8") : undefined;
   // The text can have the secret of an AJP Connector.
-  writeWhole(file, text, { uid: 0, gid: 0, mode: text.includes("secret=") ? 0o600 : 0o644 });
+  const write = (lines: string): void =>
+    writeWhole(ROUTE_FILE, lines, {
+      uid: 0,
+      gid: 0,
+      mode: lines.includes("secret=") ? 0o600 : 0o644,
+    });
   try {
+    say(`Writing ${ROUTE_FILE}`);
+    write(text);
     run("apache2ctl", "configtest");
     run("systemctl", "reload", APACHE);
+    return true;
   } catch (error) {
-    rmSync(file);
+    if (before === undefined) rmSync(ROUTE_FILE, { force: true });
+    else write(before);
     const reason = (error as Error).message.replace(/\s+/g, " ");
-    throw setupError("SM_SITE_APACHE_FILE", { file, reason });
+    say(`Warning: ${errorMessage("SM_SITE_APACHE_FILE", { file: ROUTE_FILE, reason })}`);
+    return false;
   }
 }
 
-export function removeFile(file: string): void {
-  if (!existsSync(file)) return;
-  rmSync(file);
+export function removeRoute(): void {
+  if (!existsSync(ROUTE_FILE)) return;
+  rmSync(ROUTE_FILE);
   if (isActive(APACHE)) run("systemctl", "reload", APACHE);
-}
-
-export async function writeRoute(base: string): Promise<void> {
-  const text = routeText(connectorsOf(await currentTomcat(base, "setup"))[0]!);
-  if (hasContent(ROUTE_FILE, text)) return;
-  say(`Writing ${ROUTE_FILE}`);
-  addFile(ROUTE_FILE, text);
 }

@@ -1,7 +1,6 @@
-/** The steps of `setup` that change a host: `init` or `join`, and then `tomcat install`. */
+/** The steps of `setup` that change a host: `init` or `join`, and then Tomcat's connection. */
 import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { tomcatFactsOf } from "@session-mesh/sidecar";
 import { askCluster, findLocalNodes } from "session-mesh/internal";
 import { say } from "../../host/changes.js";
 import { CONFIG_FILE, TOKEN_FILE } from "../../host/layout.js";
@@ -9,9 +8,10 @@ import { setupError } from "../../host/setup-error.js";
 import { listenProblem } from "../../machine/address.js";
 import { installAndWatch } from "../../tomcat/connect.js";
 import { keepingSessions } from "../../tomcat/keep/keep-sessions.js";
-import { requireUnit, sidecarReport } from "./machine-facts.js";
+import { connectLive } from "../../tomcat/live/connect.js";
+import { requireUnit } from "./machine-facts.js";
 import { installedProgram, runCommand } from "./package.js";
-import { guarded, noteSaving, stopApache } from "./recovery.js";
+import { guarded, noteSaving } from "./recovery.js";
 
 const POLL_MS = 500;
 const SIDECARS_SECONDS = 120;
@@ -42,14 +42,22 @@ interface Connection {
   readonly base: string;
   /** How many sidecars the cluster must have. */
   readonly machines: number;
+  readonly wait: number | undefined;
+}
+
+export async function connectRunning({ base, machines, wait }: Connection): Promise<void> {
+  await awaitSidecars(machines);
+  await connectLive(base, wait ? { wait } : {});
+}
+
+interface Restart extends Connection {
   /** The administrator has said whether requests are held. */
   readonly mayHaveUsers: boolean;
   readonly keepSessions: boolean;
   readonly discardSessions: boolean;
-  readonly wait: number | undefined;
 }
 
-export async function connect(plan: Connection): Promise<void> {
+export async function connectByRestart(plan: Restart): Promise<void> {
   const { base, keepSessions, mayHaveUsers } = plan;
   await awaitSidecars(plan.machines);
   const tomcats = [{ base, unit: requireUnit(base), mustRun: true }];
@@ -62,24 +70,14 @@ export async function connect(plan: Connection): Promise<void> {
   };
   const hold = async (hasUsers: boolean): Promise<void> => {
     if (hasUsers && !mayHaveUsers) throw setupError("SM_SITE_NEW_SESSIONS", {});
-    await stopApache();
   };
   await guarded({ kind: "connect", tomcats }, async () => {
-    if (plan.discardSessions) await stopApache().then(() => installAndWatch(flags));
+    if (plan.discardSessions) await installAndWatch(flags);
     else
       await keepingSessions({ ...flags, keepSessions, hold, onSave: noteSaving }, async (kept) => {
         await installAndWatch(flags, kept);
       });
   });
-}
-
-/** The seconds between health checks, if a stopping Tomcat could not wait for enough of them. */
-export async function slowChecks(): Promise<number | undefined> {
-  const facts = tomcatFactsOf(await sidecarReport());
-  const slow = facts.find(
-    ({ checkIntervalMs = 0, noticeMs }) => noticeMs && checkIntervalMs * 2 + 1_000 > noticeMs,
-  );
-  return slow && Math.round(slow.checkIntervalMs! / 1_000);
 }
 
 /** Sessions are adopted only while all sidecars are ready. */

@@ -7,7 +7,6 @@ import { CONFIG_FILE } from "../../host/layout.js";
 import { setupError } from "../../host/setup-error.js";
 import { query } from "../../host/system.js";
 import { readMachineConfig } from "../../machine/machine.js";
-import type { Site } from "../../rollout/site-file.js";
 import { placeOf, refuseFirstInstall } from "../../tomcat/install/install.js";
 import { stopAdvice } from "../../tomcat/install/review.js";
 import { findUnit } from "../../tomcat/local/units.js";
@@ -15,14 +14,16 @@ import { previewKeeping } from "../../tomcat/keep/keep-sessions.js";
 import { type Application, applicationsOf, isAdminPath } from "../../tomcat/local/application.js";
 import { nameInMesh, takesGlobalManager } from "../../tomcat/local/application.js";
 import { zipIn } from "../../tomcat/local/archive.js";
+import { inspectLive, type LiveFacts } from "../../tomcat/live/inspect.js";
+import { liveStateOf } from "../../tomcat/live/state.js";
 import { findVersion } from "../../tomcat/local/find.js";
 import { findOverrides } from "../../tomcat/local/overrides.js";
 import { findRunningTomcat, type RunningTomcat } from "../../tomcat/local/running-tomcat.js";
 import { checksumOf } from "../../tomcat/release/release-name.js";
 import { refuseSharedLogins } from "../../tomcat/shared-logins.js";
-import { connectorsOf } from "./apache-route.js";
-import { type Port, tryApache } from "./apache-trial.js";
-import { isConnected, ownAddresses, requireUnit, sidecarReport } from "./machine-facts.js";
+import { type Connector, connectorsOf, ROUTE_FILE } from "./apache-route.js";
+import { findLocalProxies, type LocalProxy } from "./local-proxy.js";
+import { ownAddresses, requireUnit, sidecarReport } from "./machine-facts.js";
 import { installedVersion, isInstalled, requireInstallable } from "./package.js";
 
 /** What Tomcat's archive has in `webapps`, besides its two admin applications. */
@@ -34,7 +35,8 @@ const CACHE =
   "Apache has mod_cache. Unless it ignores Set-Cookie, it can log a visitor in as another user. See docs/guides/PROXIES.md#caches";
 
 export interface Question {
-  readonly site: Site;
+  readonly tomcat: string | undefined;
+  readonly restart: "never" | "if needed" | "always";
   readonly acceptsLosses: boolean;
   readonly discardsSessions: boolean;
 }
@@ -56,10 +58,18 @@ export interface TomcatToConnect {
   readonly base: string;
   readonly version: string;
   readonly apps: readonly SharedApp[];
+  /** Its best Connector besides AJP. */
+  readonly connector: Omit<Connector, "secret"> | undefined;
+  /** False while sessions are still being moved. */
   readonly isConnected: boolean;
+  /** An earlier run has begun to move them. */
+  readonly hasBegun?: boolean;
+  /** Why it is not connected while it runs, as a clause. */
+  readonly whyRestart?: string | undefined;
+  readonly live?: LiveFacts | undefined;
   /** The load balancer's health checks reach it already. */
   readonly isChecked: boolean;
-  /** The sessions that its restart must keep, and whether one of them holds anything. */
+  /** The sessions that must be kept, and whether one of them holds anything. */
   readonly sessions: number;
   readonly hasUsers: boolean;
   /** The applications that run in a plain Tomcat, if they were looked at. */
@@ -77,8 +87,10 @@ export interface HostFacts {
   readonly isInCluster: boolean;
   /** Undefined only with a problem. */
   readonly tomcat: TomcatToConnect | undefined;
-  /** Undefined if Apache needs no change, or with a problem. */
-  readonly ports: readonly Port[] | undefined;
+  readonly proxies: readonly LocalProxy[];
+  /** Whether Debian's Apache should have our file, and whether it has one. */
+  readonly needsRoute: boolean;
+  readonly hasRoute: boolean;
 }
 
 export async function inspect(question: Question): Promise<HostFacts> {
@@ -91,7 +103,7 @@ export async function inspect(question: Question): Promise<HostFacts> {
     }
   };
   const isInCluster = existsSync(CONFIG_FILE);
-  const running = await attempt(() => findRunningTomcat(question.site.tomcat, "setup"));
+  const running = await attempt(() => findRunningTomcat(question.tomcat, "setup"));
   const tomcat = running && (await attempt(() => inspectTomcat(running, question, attempt)));
   // The package of a sidecar that has users is replaced only by `upgrade`.
   const lacksPackage = isInCluster ? installedVersion() === undefined : !isInstalled("own");
@@ -101,46 +113,77 @@ export async function inspect(question: Question): Promise<HostFacts> {
     problems.push(errorMessage("SM_SETUP_WHICH_ADDRESS", { addresses: "none" }));
 
   const connectors = running && tomcat ? connectorsOf(running) : [];
-  const paths = tomcat?.apps.map(({ path }) => path) ?? [];
-  const ports =
-    tomcat && !tomcat.isChecked
-      ? await attempt(() => tryApache(connectors, paths, question.site))
-      : undefined;
+  const proxies = await findLocalProxies(connectors.map(({ port }) => port));
+  // An Apache that balances gets no checks for this Tomcat, and must keep visitors from the route.
+  const apache = proxies.find(({ unit }) => unit === "apache2");
+  const needsRoute = Boolean(
+    apache && apache.leads !== "balances" && connectors[0] && !tomcat?.isChecked,
+  );
+  const isPlain = tomcat && !tomcat.isConnected;
   const warnings = [
     ...(tomcat?.warnings ?? []),
     ...(connectors.every(({ scheme }) => scheme === "ajp") ? [NO_HTTP] : []),
-    ...(ports && / cache_module /.test(query("apache2ctl", "-M") ?? "") ? [CACHE] : []),
-    ...(tomcat && !tomcat.isConnected ? stopAdvice(tomcat.base, findUnit(tomcat.base)) : []),
+    ...(isPlain && apache && / cache_module /.test(query("apache2ctl", "-M") ?? "") ? [CACHE] : []),
+    ...(isPlain ? stopAdvice(tomcat.base, findUnit(tomcat.base)) : []),
   ];
-  return { problems, warnings, lacksPackage, isInCluster, tomcat, ports };
+  const hasRoute = existsSync(ROUTE_FILE);
+  return { problems, warnings, lacksPackage, isInCluster, tomcat, proxies, needsRoute, hasRoute };
 }
 
 async function inspectTomcat(
   tomcat: RunningTomcat,
-  { acceptsLosses, discardsSessions }: Question,
+  { restart, acceptsLosses, discardsSessions }: Question,
   attempt: <Value>(check: () => Value | Promise<Value>) => Promise<Value | undefined>,
 ): Promise<TomcatToConnect> {
   const { base } = tomcat;
   const { version } = findVersion(base);
-  const shared = applicationsOf(tomcat).filter(
-    (app) => takesGlobalManager(app) && !isAdminPath(app.path) && !app.hasLaterVersion,
-  );
-  const facts = { base, version, apps: shared.map(describeApp), sessions: 0, hasUsers: false };
-  if (isConnected(base)) {
+  const apps = applicationsOf(tomcat)
+    .filter((app) => takesGlobalManager(app) && !isAdminPath(app.path) && !app.hasLaterVersion)
+    .map(describeApp);
+  const [connector] = connectorsOf(tomcat)
+    .filter(({ scheme }) => scheme !== "ajp")
+    .map(({ scheme, host, port }) => ({ scheme, host, port }));
+  const facts = { base, version, apps, connector, sessions: 0, hasUsers: false };
+  const state = liveStateOf(base);
+  if (state === "connected") {
     const isChecked = tomcat.facts.some(({ uncheckedMs }) => uncheckedMs === 0);
     const reported = (await sidecarReport())?.applications ?? [];
-    const failed = reported.filter(({ state }) => state === "failed").map(({ name }) => name);
+    const failed = reported.filter(({ state: each }) => each === "failed").map(({ name }) => name);
     return { ...facts, isConnected: true, isChecked, failed };
   }
+  const plain = {
+    ...facts,
+    isConnected: false,
+    hasBegun: state === "connecting",
+    isChecked: false,
+  };
   await attempt(() => requireUnit(base));
   await attempt(() => refuseSharedLogins(base));
   await attempt(() => refuseFirstInstall(base));
-  const live = await attempt(() => {
+  // A move that has begun must end, because a restart would keep only the moved sessions.
+  const isAsked = restart === "always" && state === "plain";
+  const found = await attempt(async () => {
     const cluster = findOverrides(base).find(({ kind }) => kind === "cluster");
     if (cluster) throw setupError("SM_SITE_CLUSTER_ELEMENT", cluster);
-    return discardsSessions ? undefined : previewKeeping(tomcat, acceptsLosses);
+    // --restart must also work where the agent fails.
+    const live = await inspectLive(tomcat).catch((error: Error) => {
+      if (!isAsked || !error.message.includes("SM_LIVE_FAILED")) throw error;
+      return undefined;
+    });
+    return { live };
   });
-  return { ...facts, ...live, isConnected: false, isChecked: false };
+  if (!found) return plain;
+  const { live } = found;
+  const whyRestart = live?.obstacle ?? (isAsked ? "you have passed --restart" : undefined);
+  const kept = await attempt(() => {
+    if (whyRestart && restart === "never")
+      throw setupError("SM_SITE_NEEDS_RESTART", { reason: whyRestart });
+    return whyRestart && !discardsSessions ? previewKeeping(tomcat, acceptsLosses) : undefined;
+  });
+  const { sessions = 0, hasUsers = false, running, warnings } = kept ?? live ?? {};
+  // A JVM without an agent has named no applications.
+  const known = running?.length ? { running } : {};
+  return { ...plain, sessions, hasUsers, ...known, warnings: warnings ?? [], live, whyRestart };
 }
 
 function describeApp(app: Application): SharedApp {

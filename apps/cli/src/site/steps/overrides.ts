@@ -1,7 +1,7 @@
 /** Changes how a unit stops, for the time of one step. The files are in /run, so a boot ends them. */
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { query, run } from "../../host/system.js";
+import { run } from "../../host/system.js";
 import { killSecondsOf, stopsByScript } from "../../tomcat/local/units.js";
 
 const FOLDER = "/run/systemd/system";
@@ -24,12 +24,6 @@ export function allowDrain(unit: string): void {
     ...(stopsByScript(unit) ? ["ExecStop=", "SuccessExitStatus=143"] : []),
     ...(killSecondsOf(unit) < STOP_SECONDS ? [`TimeoutStopSec=${STOP_SECONDS}`] : []),
   ]);
-}
-
-/** For a service that is told to end by its own command, which systemd would undo. */
-export function keepStopped(unit: string): void {
-  const restart = query("systemctl", "show", "--property=Restart", "--value", "--", unit);
-  override(unit, restart === "always" || restart === "on-success" ? ["Restart=no"] : []);
 }
 
 export function endOverrides(): void {

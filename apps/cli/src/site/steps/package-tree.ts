@@ -53,11 +53,11 @@ export function digestOfTree(tree: string): string {
   return hash.digest("hex");
 }
 
-/** Throws if the sidecar's unit would go on running the old tree. */
-export function requireLinkedUnit(): void {
+/** Why the sidecar's unit would go on running the old tree, if it would. */
+export function whyUnitStays(): string | undefined {
   const program = readUnit()?.program;
-  if (program && ![COMMAND, LOCAL_COMMAND, PROGRAM].includes(program))
-    throw new Error(`${UNIT} runs ${program}, and must run ${PROGRAM}`);
+  if (!program || [COMMAND, LOCAL_COMMAND, PROGRAM].includes(program)) return undefined;
+  return `${UNIT} runs ${program}, and must run ${PROGRAM}`;
 }
 
 /** The links change only after the copy is on the disk. */

@@ -7,7 +7,7 @@ import { SetupError, setupError } from "../../host/setup-error.js";
 import { fileOf, type Form, type Staged, STEP_VARIABLE, treeOf } from "../stage.js";
 import { isLocked, LOCK_SECONDS, managedPackage, MANAGERS } from "./package-managers.js";
 import { copyTree, digestOfTree, findProgram, hasCommand, installedTree } from "./package-tree.js";
-import { removeTree, requireLinkedUnit, versionOfTree } from "./package-tree.js";
+import { removeTree, versionOfTree, whyUnitStays } from "./package-tree.js";
 
 const POLL_MS = 500;
 
@@ -39,9 +39,10 @@ function formFor(staged: Staged): Form {
 export function requireInstallable(staged: Staged): void {
   if (isInstalled(staged)) return;
   const form = formFor(staged);
+  const reason = form === "tree" && whyUnitStays();
+  if (reason) throw setupError("SM_SITE_PACKAGE_UNFIT", { reason });
   try {
-    if (form === "tree") requireLinkedUnit();
-    else MANAGERS[form].install(fileOf(staged, form), true);
+    if (form !== "tree") MANAGERS[form].install(fileOf(staged, form), true);
   } catch (error) {
     throw setupError("SM_SITE_PACKAGE_UNFIT", { reason: (error as Error).message });
   }

@@ -1,43 +1,29 @@
 /**
- * Leaves Tomcat and Apache running, however a step ends. Before it stops anything, a step notes what
+ * Leaves Tomcat running, however a step ends. Before it stops anything, a step notes what
  * must follow. The step does that itself, and if it is killed, its unit's ExecStopPost does.
  */
-import { once } from "node:events";
 import { existsSync, readFileSync, rmSync } from "node:fs";
-import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { say, writeWhole } from "../../host/changes.js";
+import { writeWhole } from "../../host/changes.js";
 import { dependentsOf, startAgain } from "../../host/dependents.js";
 import { query, run } from "../../host/system.js";
 import { UNIT } from "../../host/unit.js";
-import { currentTomcat } from "../../tomcat/local/running-tomcat.js";
-import { programOf } from "../stage.js";
-import { endTrial } from "./apache-probe.js";
-import { APACHE, connectorsOf, isActive } from "./apache-route.js";
+import { NOTE, programOf } from "../stage.js";
+import { isActive } from "./apache-route.js";
 import { isConnected } from "./machine-facts.js";
-import { endOverrides, keepStopped } from "./overrides.js";
+import { endOverrides } from "./overrides.js";
 import { installedTree } from "./package-tree.js";
 import { installedProgram, installPackage, runCommand } from "./package.js";
 
-/** After a boot, systemd has started everything, and the note is gone. */
-const NOTE = "/run/session-mesh-step.json";
-
 const POLL_MS = 250;
 
-/** How long Apache's running requests may take. A WebSocket never ends by itself. */
-const REQUESTS_SECONDS = 30;
-
 const SAVE_MS = 120_000;
-
-/** HAProxy holds requests for five minutes. */
-const START_MS = 240_000;
 
 /** What a step has begun. */
 export interface Change {
   /** What to complete for the Tomcats that are stopped. */
   readonly kind: "connect" | "upgrade" | "disconnect";
   readonly tomcats: readonly { base: string; unit: string; mustRun: boolean }[];
-  readonly hasStoppedApache?: boolean;
   /** A plain Tomcat saves its sessions, and ends by itself, while its unit is still active. */
   readonly isSaving?: boolean;
   /** The running units that systemd stops with these Tomcats. */
@@ -63,23 +49,8 @@ export function noteSaving(): void {
   writeNote({ ...readNote(), isSaving: true });
 }
 
-/**
- * Closes Apache's ports at once, which makes HAProxy hold, and lets running requests finish. It cuts
- * none off, because HAProxy would repeat it. Tomcat's stop ends the slower ones with an error.
- */
-export async function stopApache(): Promise<void> {
-  say("Stopping Apache");
-  writeNote({ ...readNote(), hasStoppedApache: true });
-  keepStopped(APACHE);
-  // The unit's own stop would cut those requests off.
-  run("apache2ctl", "graceful-stop");
-  const untilMs = performance.now() + REQUESTS_SECONDS * 1_000;
-  while (isActive(APACHE) && performance.now() < untilMs) await sleep(POLL_MS);
-  if (isActive(APACHE)) say(`Going on, although requests still run after ${REQUESTS_SECONDS} s`);
-}
-
 export async function recover(): Promise<void> {
-  if (!existsSync(NOTE)) return endTrial();
+  if (!existsSync(NOTE)) return;
   const change = readNote();
   try {
     await complete(change);
@@ -88,7 +59,6 @@ export async function recover(): Promise<void> {
     // A Tomcat that fails to start is reported by the command, which waits for it.
     for (const { unit } of started) query("systemctl", "start", "--", unit);
     startAgain(change.dependents ?? []);
-    if (change.hasStoppedApache) await startApache(started);
     endOverrides();
     rmSync(NOTE);
   }
@@ -120,25 +90,4 @@ export function runsOldProgram(): boolean {
   const pid = query("systemctl", "show", "--property=MainPID", "--value", UNIT);
   // The name of a replaced file ends with " (deleted)".
   return query("readlink", `/proc/${pid}/exe`) !== `${installedTree()}/runtime/node`;
-}
-
-/** Apache would answer the held requests with 503 until Tomcat has opened its port. */
-async function startApache(tomcats: Change["tomcats"]): Promise<void> {
-  const untilMs = performance.now() + START_MS;
-  for (const { base, unit } of tomcats) {
-    const ports = await currentTomcat(base, "setup").then(connectorsOf, () => []);
-    const areOpen = async () => (await Promise.all(ports.map(isOpen))).every(Boolean);
-    while (isActive(unit) && !(await areOpen()) && performance.now() < untilMs)
-      await sleep(POLL_MS);
-  }
-  // Its unit is still active while a graceful stop waits for requests.
-  run("systemctl", "restart", APACHE);
-  say("Started Apache");
-}
-
-async function isOpen(place: { host: string; port: number }): Promise<boolean> {
-  const socket = connect(place);
-  const hasConnected = await once(socket, "connect").then(Boolean, () => false);
-  socket.destroy();
-  return hasConnected;
 }

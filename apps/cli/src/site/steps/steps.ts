@@ -2,9 +2,11 @@
 import { createInterface } from "node:readline";
 import { say } from "../../host/changes.js";
 import { MARK, type Message } from "../stage.js";
+import { probeRoute } from "./apache-probe.js";
 import { writeRoute } from "./apache-route.js";
-import { connect, slowChecks, startSidecar } from "./connect.js";
-import { disconnect, inspectRemoval, uninstall } from "./disconnect.js";
+import { connectByRestart, connectRunning, startSidecar } from "./connect.js";
+import { disconnectByRestart, finishLeaving, inspectRemoval } from "./disconnect.js";
+import { leave, uninstall } from "./disconnect.js";
 import { inspect } from "./inspect.js";
 import { describe } from "./machine-facts.js";
 import { awaitPackageLock, installPackage } from "./package.js";
@@ -19,13 +21,16 @@ export interface Steps {
   install(plan: null): Promise<void>;
   route: typeof writeRoute;
   sidecar: typeof startSidecar;
-  connect: typeof connect;
-  slowChecks(plan: null): ReturnType<typeof slowChecks>;
+  connectLive: typeof connectRunning;
+  connectByRestart: typeof connectByRestart;
+  probeRoute: typeof probeRoute;
   inspectUpgrade(plan: null): ReturnType<typeof inspectUpgrade>;
   awaitPackageLock: typeof awaitPackageLock;
   upgrade(plan: null): Promise<void>;
   inspectRemoval: typeof inspectRemoval;
-  disconnect: typeof disconnect;
+  disconnectByRestart: typeof disconnectByRestart;
+  leave(plan: null): ReturnType<typeof leave>;
+  finishLeaving(plan: null): Promise<void>;
   uninstall: typeof uninstall;
 }
 
@@ -35,13 +40,16 @@ const STEPS: Steps = {
   install: () => installPackage("own"),
   route: writeRoute,
   sidecar: startSidecar,
-  connect,
-  slowChecks,
+  connectLive: connectRunning,
+  connectByRestart,
+  probeRoute,
   inspectUpgrade,
   awaitPackageLock,
   upgrade,
   inspectRemoval,
-  disconnect,
+  disconnectByRestart,
+  leave,
+  finishLeaving,
   uninstall,
 };
 
