@@ -54,7 +54,9 @@ function openSite(facts: string[], settings: Partial<Site> = {}, rules: Partial<
       world.log.push(`act ${name}`);
       return work(fakes.find((each) => each.name === name)!);
     };
-    await turns.run(site.hosts, act).catch((error: Error) => world.log.push(`stop: ${error.message}`));
+    await turns
+      .run(site.hosts, act)
+      .catch((error: Error) => world.log.push(`stop: ${error.message}`));
     return world.log.join(", ");
   }
   return { run, a: fakes[0]!, b: fakes[1]! };

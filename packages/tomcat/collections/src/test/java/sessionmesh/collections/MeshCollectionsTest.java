@@ -2,7 +2,6 @@ package sessionmesh.collections;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,6 +23,7 @@ import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.springframework.mock.web.MockHttpServletRequest;
@@ -261,7 +261,7 @@ class MeshCollectionsTest {
     Collections.addAll(cart, "tea", "jam", "honey");
     ElementList<String> list = (ElementList<String>) cart;
     assertEquals(List.of("honey", "jam", "tea"), list.reversed());
-    assertSame(list, ((ElementList<String>) list.reversed()).reversed());
+    Assertions.assertSame(list, ((ElementList<String>) list.reversed()).reversed());
     assertEquals(List.of("tea", "honey"), List.of(list.getFirst(), list.getLast()));
     assertEquals(List.of("honey", "tea"), List.of(list.removeLast(), list.removeFirst()));
     assertEquals("jam", list.removeLast());
