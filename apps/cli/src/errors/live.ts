@@ -15,11 +15,12 @@ export const LIVE_ERRORS = {
   },
   SM_LIVE_FAILED: {
     problem: "Cannot change the session manager of the running Tomcat ({reason}).",
-    remedy: "Its applications keep their sessions. Correct that, and run the same command again.",
+    remedy:
+      "Its applications keep their sessions, so correct that, and run the same command again.",
   },
   SM_LIVE_STALLED: {
     problem: "{left} have not moved into the mesh for {seconds} s ({reason}).",
     remedy:
-      "Tomcat still serves them, and keeps trying. Run `session-mesh status`, and then the same command again.",
+      "Tomcat still serves them and keeps trying, so run `session-mesh status`, and then the same command again.",
   },
 } as const;
