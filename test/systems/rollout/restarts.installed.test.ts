@@ -107,20 +107,19 @@ describe.skipIf(whyNot)("a restart behind a local proxy", { timeout: 10 * MINUTE
   test("an upgrade stops nothing while apt is locked, and starts the units that need Tomcat", async () => {
     const unit = "[Unit]\nRequires=tomcat10.service\n[Service]\nExecStart=sleep infinity\n";
     for (const name of ["worker", "unused"]) two.write(`/run/systemd/system/${name}.service`, unit);
-    // The extra file makes this host's package differ.
+    // The blank line makes this host's package differ.
     await two.run(`systemctl daemon-reload; systemctl start worker; ${HOLD_APT_LOCK}
-      touch /usr/lib/session-mesh/extra`);
+      echo >>/usr/lib/session-mesh/dist/main.js`);
     const processes = "systemctl show -p MainPID --value tomcat10 apache2";
     const before = [await two.run(processes), await logins()] as const;
     const upgrade = one.start("session-mesh upgrade --proxy apache2 ./session-mesh.deb");
     await upgrade.until("it waits", () => /Waiting.*lock/.test(upgrade.output), 3 * MINUTES);
     expect(await two.run(`sleep 3; ${processes}`)).toBe(before[0]);
-    await two.run("systemctl stop updates");
-    await until("Tomcat restarts", async () => (await stateOf("worker")) !== "active", MINUTES);
     const crowd = new Crowd(site.url, 12);
     whenOver(() => crowd.leave());
-    await untilPasses(two, "curl -fs localhost/shop/ && curl -fs -X POST localhost/shop/cart");
+    await two.run("systemctl stop updates");
     expect([await upgrade.exited, upgrade.output]).toEqual([0, expect.stringContaining("Done.")]);
+    expect(await two.run(processes)).not.toBe(before[0]);
     expect([await stateOf("worker"), await stateOf("unused")]).toEqual(["active", "inactive"]);
     expect([crowd.takeHarm(), (await logins()) - before[1]]).toEqual([NO_HARM, 1]);
   });
