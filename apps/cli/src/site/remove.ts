@@ -110,6 +110,7 @@ function sayUnfinished(left: number, seconds: number): void {
   say(
     `\nEach Tomcat has its own Manager back, and takes a session over when its user comes. The sidecars stay for ${amount(left)}.`,
   );
+  say("Do not deploy or restart Tomcat meanwhile, because that can log users out.");
   say(`${OLD_CHECK} The route answers 200 only until a Tomcat restarts, or the removal ends.`);
   say(
     `Not finished: run the same command again ${when}. With --discard-sessions it finishes now, and logs those users out.`,

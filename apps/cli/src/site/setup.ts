@@ -15,6 +15,9 @@ import { makePlan, type Plan, sayPlan } from "./setup-plan.js";
 import { prepareRestarts } from "./setup-restart.js";
 import type { ApacheRoute } from "./steps/apache-probe.js";
 
+const SEVERAL_APPS =
+  "The site has several applications. `roll` needs the main one, so pass `--app` to it or to `setup`.";
+
 export function setUpSite(flags: Given<"setup">): Promise<void> {
   if (flags.held && !flags.hold) throw configError("SM_SITE_HOLD_FLAGS", {});
   const names = [...savedHosts(), ...flags.machines].join(" ");
@@ -44,6 +47,7 @@ export function setUpSite(flags: Given<"setup">): Promise<void> {
     say(`\nAll ${plan.all.length} hosts share their sessions.`);
     const isHeld = restarts?.isHeld ?? flags.held === true;
     const hasChecks = await sayDeploys(hosts, { ...plan, site }, routes, isHeld);
+    if (!site.app) say(SEVERAL_APPS);
     say(`Keep a safe copy of ${plan.all[0]!.name}:${TOKEN_FILE} off these machines.`);
     const proxyUnit = hasChecks || site.proxy ? undefined : await offerProxy(plan);
     if (proxyUnit) laterFlags = saveSite({ ...site, proxy: proxyUnit });

@@ -38,7 +38,7 @@ async function obstacleOf(agent: Agent, base: string): Promise<string | undefine
 
 /**
  * Returns how many sessions of this Tomcat's applications the mesh still has, and their longest idle
- * timeout. A further call only returns new figures.
+ * timeout, which is 0 if some never expire. A further call only returns new figures.
  */
 export async function disconnectLive(base: string): Promise<{ left: number; idleSeconds: number }> {
   const plan = planRemoval(base);
@@ -58,9 +58,11 @@ export async function disconnectLive(base: string): Promise<{ left: number; idle
     if (liveStateOf(base) !== "plain") recordChange(base, "leaving");
     plan.restoreSettings(new Changes());
   }
+  // An application without shared sessions must not decide.
+  const timeouts = rows.filter(([, left]) => Number(left) > 0).map((row) => Number(row[2]));
   return {
     left: rows.reduce((sum, [, left]) => sum + Number(left), 0),
-    idleSeconds: Math.max(0, ...rows.map(([, , seconds]) => Number(seconds))),
+    idleSeconds: timeouts.includes(0) ? 0 : Math.max(0, ...timeouts),
   };
 }
 

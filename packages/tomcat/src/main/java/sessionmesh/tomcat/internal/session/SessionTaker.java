@@ -170,12 +170,15 @@ public final class SessionTaker {
     }
   }
 
-  /** Returns the longest idle timeout of a session that may still be in the mesh, in seconds. */
+  /** Returns the longest idle timeout of the mesh's sessions in seconds, or 0 if one has none. */
   public int longestIdleSeconds() {
     int longest = repository.services.application.context.getSessionTimeout() * 60;
-    for (MeshSession each : repository.cache.liveSessions())
+    if (longest <= 0) return 0;
+    for (MeshSession each : repository.cache.liveSessions()) {
+      if (each.idleMs() == 0) return 0;
       longest = Math.max(longest, (int) (each.idleMs() / 1_000));
-    return Math.max(0, longest);
+    }
+    return longest;
   }
 
   /**
