@@ -3,7 +3,14 @@
  * whose root is an overlay over this machine's: what it changes stays in memory, and it has no Node.
  */
 import { execFile, execFileSync } from "node:child_process";
-import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  lstatSync,
+  readFileSync,
+  readdirSync,
+  readlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, join } from "node:path";
 import { inject } from "vitest";
 import { Program, scratchDirectory } from "../index.js";
@@ -98,7 +105,11 @@ export class Server {
   }
 
   write(path: string, text: string): void {
-    writeFileSync(this.#pathOf(path), text);
+    const file = this.#pathOf(path);
+    const isLink = lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink();
+    if (isLink && readlinkSync(file).startsWith("/"))
+      throw new Error(`${path} is a link that leads out of the machine. Write its target instead.`);
+    writeFileSync(file, text);
   }
 
   /** Ends every process of the machine. */

@@ -71,7 +71,7 @@ describe.skipIf(whyNot)("a host without dpkg", { timeout: 10 * MINUTES }, () => 
   test("setup offers to name an nginx in front of Tomcat, and prints lines that pass the route on", async () => {
     const serve = (lines: string) =>
       two.write(
-        "/etc/nginx/sites-enabled/default",
+        "/etc/nginx/sites-available/default",
         `server { listen 80; location /shop { proxy_pass http://127.0.0.1:8080; }\n${lines}}`,
       );
     serve("");
