@@ -84,7 +84,8 @@ async function expectNoHarm(what: string): Promise<void> {
 async function expectUnnoticed(command: string, said = /^exit 0/): Promise<void> {
   const beganAtMs = performance.now();
   const output = await site.try(command);
-  process.stderr.write(`${command}: ${Math.round((performance.now() - beganAtMs) / 1_000)} s\n`);
+  const seconds = Math.round((performance.now() - beganAtMs) / 1_000);
+  process.stderr.write(`${command} took ${seconds} s: ${output}`);
   expect.soft(output).toMatch(said);
   await expectNoHarm(output);
 }
