@@ -17,10 +17,10 @@ const [BACKEND = ""] = blocksOf(
 );
 
 /** Starts HAProxy and eight users who click on their cart, until the test ends. */
-async function openShop(machines: readonly Machine[]) {
+async function openShop(machines: readonly Machine[], backend = BACKEND) {
   const hosts = machines.map(({ url }) => new URL(url).host);
   const servers = hosts.map((host, at) => `  server s${at} ${host} cookie s${at}\n`);
-  const url = await startHaproxy(BACKEND.replace(/ *server one[^]*/, servers.join("")));
+  const url = await startHaproxy(backend.replace(/ *server one[^]*/, servers.join("")));
   const end = new AbortController();
   onTestFinished(() => end.abort());
   const click = async (path: string, user?: Browser, note?: (answer: string) => void) => {
@@ -132,5 +132,21 @@ describe.skipIf(missing ?? missingProxy)("a deploy", { timeout: 2 * PATIENCE_MS 
     );
     expect(await ending(shop.start(war))).toMatch(/^exit 1.*REFUSED.*earlier release again/s);
     expect(await shop.releases()).toEqual(before);
+  });
+});
+
+describe.skipIf(missing ?? missingProxy)("without health checks", { timeout: 2 * PATIENCE_MS }, () => {
+  const site = shareSite("10");
+
+  test("the users of a release whose cart fails wait for its rollback", async () => {
+    const machines = [site().machine, await site().otherMachine()];
+    const shop = await openShop(machines, BACKEND.replace("default-server check", "default-server"));
+    const deploy = shop.start(await site().wars.build("cartless"));
+    await deploy.untilPrinted(/now wait for the earlier release/, PATIENCE_MS);
+    const heldAtMs = Date.now();
+    expect(await ending(deploy)).toMatch(/^exit 1.*REFUSED.*earlier release again/s);
+    expect(shop.failures.length).toBeGreaterThan(0);
+    expect(shop.failures.filter(({ atMs }) => atMs > heldAtMs + 1_000)).toEqual([]);
+    expect(await shop.releases()).toEqual(["200 first", "200 first"]);
   });
 });

@@ -1,19 +1,21 @@
 /** Sends this Tomcat's users to the others, earlier than its own stop would. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Millis } from "session-mesh";
-import { areFailing, isFailing, placeOf } from "session-mesh/internal";
+import { areFailing, isFailing, placeOf, shareOf } from "session-mesh/internal";
 import { say } from "../../host/changes.js";
 import { type ClusterState, deploysInPlace, type Place } from "../clearance/servers.js";
 import { slowNoticeMs } from "../clearance/traffic.js";
 import { type Application, applicationsOf } from "../local/application.js";
 import { findRunningTomcat } from "../local/running-tomcat.js";
 import { askClusterState } from "./clearance.js";
-import { localTomcat } from "./local-tomcat.js";
-import type { Tomcat } from "./war-replacement.js";
+import { type LocalTomcat, localTomcat } from "./local-tomcat.js";
 
 /** The Tomcat that has judged the release reports within this time that it is ready again. */
 const REPORT_MS: Millis = 3_000;
 const POLL_MS: Millis = 200;
+
+/** Without health checks, all users would wait for a fault that only a few of them meet. */
+const HELD_SHARE_MIN = 0.1;
 
 /** With any other notice, the administrator has chosen it. */
 const DEFAULT_NOTICE_MS: Millis = 7_000;
@@ -41,14 +43,16 @@ export function refugeOf(
   return good.some((row) => row.isDeploying && !row.hasDeployed) ? "out" : undefined;
 }
 
-/** Before the checks of a rollback, which take long, fails the health checks of a bad release. */
+/** Keeps users from a bad release during the checks of its rollback, which take long. */
 export async function leaveFailingRelease(
   app: Application,
   checksum: string,
-  tomcat: Pick<Tomcat, "appStatus" | "failHealthChecks" | "leave">,
+  tomcat: LocalTomcat,
+  restarts: boolean,
 ): Promise<void> {
   const intervalMs = app.facts?.checkIntervalMs;
-  if (intervalMs === undefined || app.current !== app.war) return;
+  if (app.current !== app.war) return;
+  if (intervalMs === undefined) return restarts ? undefined : holdUsers(app, tomcat);
   for (const untilMs = performance.now() + REPORT_MS; ; await sleep(POLL_MS)) {
     const cluster = await askClusterState(app).catch(() => undefined);
     const refuge = cluster && refugeOf(cluster.state, cluster.place, checksum);
@@ -62,6 +66,17 @@ export async function leaveFailingRelease(
       say(`${app.name} fails its users here, so the load balancer now moves them away.`);
     return;
   }
+}
+
+/** Without health checks, nothing tells the balancer, so the users wait for the good release. */
+async function holdUsers({ name, facts }: Application, tomcat: LocalTomcat): Promise<void> {
+  const answers = facts?.answers;
+  if (!answers || !areFailing([answers]) || shareOf(answers.recent) < HELD_SHARE_MIN) return;
+  if (!tomcat.failHealthChecks((await tomcat.appStatus()).startId)) return;
+  tomcat.holdRequests();
+  // Tomcat reads the instructions at each probe.
+  await tomcat.appStatus();
+  say(`${name} fails its users here, so their requests now wait for the earlier release.`);
 }
 
 /**

@@ -13,8 +13,15 @@ import { followLog } from "../local/tomcat-log.js";
 /** The stop timeout for a Tomcat whose startup hangs. It is long enough for a drain. */
 const HUNG_STOP_MS = 30_000;
 
-/** Controls the Tomcat that runs `app`. `close` cancels all instructions given to it. */
-export function localTomcat(app: Application): Tomcat & { close(): void } {
+export interface LocalTomcat extends Tomcat {
+  /** Makes requests wait from now on for the next release. It follows `failHealthChecks`. */
+  holdRequests(): void;
+  /** Cancels all instructions. */
+  close(): void;
+}
+
+/** Controls the Tomcat that runs `app`. */
+export function localTomcat(app: Application): LocalTomcat {
   const { base, launch } = app.tomcat;
   const processes = processesOf(base);
   let instructions: DeployFile | undefined;
@@ -47,6 +54,7 @@ export function localTomcat(app: Application): Tomcat & { close(): void } {
       instructions?.write({ isLeaving: "true" });
       return instructions !== undefined;
     },
+    holdRequests: () => instructions?.write({ isFailing: "true" }),
     stayReady() {
       instructions?.write({ isLast: "true" });
       return instructions !== undefined;

@@ -13,7 +13,7 @@ import { check, type CheckFlags, report, whyUnchecked } from "./check.js";
 import type { RestorableFile } from "./restorable-file.js";
 import { backupSummary, layoutOf } from "./layout.js";
 import { leaveFailingRelease } from "./leave.js";
-import { localTomcat } from "./local-tomcat.js";
+import { type LocalTomcat, localTomcat } from "./local-tomcat.js";
 import { lock } from "../local/lock.js";
 import { requireDiskSpace } from "./extra-files.js";
 import { isError, OLD_PAGE_MS, type Page, pathOfPage, works } from "./page.js";
@@ -68,11 +68,11 @@ async function deployAndRecord(file: string, flags: DeployFlags, outcome: Outcom
   const isWayBack = [layout.war.previous, layout.war.old].includes(resolve(file));
   const judge = isWayBack || flags.force ? undefined : judgeOf(app, checksum, signal);
   const attempt: Attempt = { isWayBack, judge, hasReplaced: false, isDeployed: false };
-  let tomcat: ReturnType<typeof localTomcat> | undefined;
+  let tomcat: LocalTomcat | undefined;
   try {
     const appStatus = await requirePossible(app, war, layout, flags);
     tomcat = localTomcat(app);
-    if (isWayBack && !flags.alone) await leaveFailingRelease(app, checksum, tomcat);
+    if (isWayBack && !flags.alone) await leaveFailingRelease(app, checksum, tomcat, flags.restart === true);
     await deploy({ app, appStatus, tomcat, war, layout }, flags, signal, attempt);
     attempt.isDeployed = true;
   } finally {

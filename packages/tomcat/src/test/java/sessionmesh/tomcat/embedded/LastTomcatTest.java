@@ -5,10 +5,15 @@ import static sessionmesh.kit.Patience.untilEquals;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import javax.servlet.ServletContext;
+import org.apache.catalina.Context;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sessionmesh.kit.Browser;
 import sessionmesh.kit.Cleanup;
 import sessionmesh.kit.Gate;
@@ -39,6 +44,29 @@ class LastTomcatTest {
     assertEquals("ok", held.result().toString());
     assertEquals(List.of("ready", "ready"), checks(server));
     command.interrupt();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void requestsAvoidAFailingReleaseUntilItIsReplacedOrTheCommandEnds(boolean isReplaced) throws Exception {
+    Server server = site.start();
+    Context failing = server.add("/shop");
+    String probe = server.url(Server.READY + "?app=/shop");
+    String status = new Browser().get(probe).header("Session-Mesh-Application");
+    Task<?> command = deploy(server, "/shop", true);
+    List<String> lines = List.of("before=" + status.split(" ")[1], "isFailing=true");
+    Files.write(fileOf(server), lines, StandardOpenOption.APPEND);
+    new Browser().get(probe, "Session-Mesh-Probe", "");
+    ServletContext old = failing.getServletContext();
+    String url = server.url("/shop/" + Server.query((it, response) -> old.equals(it.getServletContext())));
+    Task<Browser.Page> held = Task.call(() -> new Browser().get(url));
+    held.assertWaits(300);
+    assertEquals("true", new Browser().get(url, "User-Agent", "session-mesh-deploy").toString());
+    assertEquals("ok", new Browser().get(server.url("/")).toString());
+    if (isReplaced) ReplaceTest.replace(server, "/shop").open();
+    command.interrupt();
+    endDeploy(server);
+    assertEquals(String.valueOf(!isReplaced), held.result().toString());
   }
 
   @Test

@@ -48,8 +48,10 @@ public final class DrainValve implements Valve {
         return;
       }
       if (drain.isKeepAliveDisabled()) endHttpConnection(request, response);
+      Deadline arrival = Deadline.afterMs(0);
+      if (request.getNote(ENTERED_NOTE) == null) drain.requestHolder.holdIfFailing(request, arrival);
       RedeployWindow window = tryServe(request, response);
-      if (window != null) holdAndServe(window, request, response);
+      if (window != null) holdAndServe(window, arrival, request, response);
       if (drain.isClosing()) endAjpConnection(request, response);
     } finally {
       drain.onRequestEnded();
@@ -57,9 +59,8 @@ public final class DrainValve implements Valve {
     }
   }
 
-  private void holdAndServe(RedeployWindow firstWindow, Request request, Response response)
+  private void holdAndServe(RedeployWindow firstWindow, Deadline arrival, Request request, Response response)
       throws IOException {
-    Deadline arrival = Deadline.afterMs(0);
     RedeployWindow window = firstWindow;
     while (window != null && drain.requestHolder.hold(window, request, arrival)) {
       window = tryServe(request, response);

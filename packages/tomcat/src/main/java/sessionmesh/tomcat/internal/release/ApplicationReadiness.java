@@ -60,6 +60,15 @@ public final class ApplicationReadiness {
         && path.equals(pathOf(instructions.getProperty("context", "")));
   }
 
+  /** Whether {@code tomcat deploy} is about to take back this start, which fails its users. */
+  public static boolean isTakenBack(Context context) {
+    Container host = context.getParent();
+    Properties instructions = host == null ? new Properties() : instructionsOf(host);
+    return "true".equals(instructions.get("isFailing"))
+        && context.getName().equals(instructions.get("context"))
+        && StartResultListener.statusOf(context).startId.equals(instructions.get("before"));
+  }
+
   private static boolean isLastTomcat(Properties instructions) {
     return "true".equals(instructions.get("isLast"));
   }

@@ -25,6 +25,7 @@ import sessionmesh.tomcat.internal.report.Problem;
  *   isNew=true               the application is new, so the rest of Tomcat stays ready
  *   isLast=true              no other Tomcat can take the users, so health checks keep passing
  *   isLeaving=true           health checks fail already, so that users leave before the stop
+ *   isFailing=true           requests wait already, because this release would fail them
  *   stop=wait|reached|go     the stop pauses while the command backs up the application's files
  *   start=wait|reached|go    the start pauses while the command restores those files
  * </pre>
