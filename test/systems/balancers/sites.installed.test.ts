@@ -9,10 +9,10 @@ import { Crowd, NO_HARM } from "../setup/crowd.js";
 import { PlainSite, whyNoPlainSite } from "../setup/plain-site.js";
 import { MINUTES, PROXY_LINES, untilPasses } from "../site/guide-site.js";
 import { hasHistory, previousPackage } from "../site/previous-package.js";
-import { type Front, FRONTS, haproxy, startBalancer } from "./balancers.js";
+import { FRONTS, haproxy, startBalancer } from "./balancers.js";
 import { type Row, ROWS, SLOW_CHECK, USUAL_CHECK } from "./rows.js";
 
-const USERS = 16;
+const USERS = 20;
 const SITE_FILE = "/etc/session-mesh/site.conf";
 const UNIT_FILE = "/run/systemd/system/tomcat10.service.d/test.conf";
 const FACTS = "curl -sI -H Session-Mesh-Roll:1 localhost:8080/META-INF/session-mesh/ready";
@@ -49,25 +49,16 @@ async function reset(deb: string, unitLine = ""): Promise<void> {
   one.write(SITE_FILE, 'hosts="web1 web2"\napp=/shop\n');
 }
 
-function welcome(url: string): void {
-  const crowd = new Crowd(url, USERS);
-  crowds.push(crowd);
-  whenOver(() => crowd.leave());
-}
-
-/** Returns the URLs of the balancers. */
-async function openShop({ balancer, fronts, hasChecks }: Omit<Row, "name">): Promise<string[]> {
-  const urls: string[] = [];
+async function openShop({ balancer, fronts, hasChecks }: Omit<Row, "name">): Promise<void> {
   crowds = [];
   for (const front of fronts) {
     const { url, stop } = await startBalancer(site, balancer, front);
-    whenOver(stop);
-    urls.push(url);
-    welcome(url);
+    const crowd = new Crowd(url, USERS);
+    crowds.push(crowd);
+    whenOver(() => crowd.leave().then(stop));
   }
   if (hasChecks) await site.onAll((it) => untilPasses(it, `${FACTS} | grep -q checks=regular`));
   await expectNoHarm("the start");
-  return urls;
 }
 
 /** Each user clicks twice more, to show what the last restart has done. */
@@ -98,7 +89,12 @@ async function expectRefusal(command: string, reason: string): Promise<void> {
   expect(await processes()).toEqual(before);
 }
 
-async function expectRestart(command: string): Promise<void> {
+/** With a proxy on each host, the command must refuse until the site file names it. */
+async function expectRestart(command: string, proxy: string | undefined): Promise<void> {
+  if (proxy) {
+    await expectRefusal(command, "proxy=");
+    await one.run(`echo proxy=${proxy} >>${SITE_FILE}`);
+  }
   const before = await processes();
   await expectUnnoticed(command);
   expect((await processes()).filter((each, at) => each === before[at])).toEqual([]);
@@ -108,9 +104,6 @@ async function expectRelease(version: number): Promise<void> {
   const versions = await site.onAll("curl -sI localhost:8080/shop/cart | grep Shop-Version");
   expect(versions).toEqual([1, 2].map(() => `Shop-Version: ${version}\r\n`));
 }
-
-const titleOf = (name: string, fronts: readonly Front[]): string =>
-  `${name} before ${fronts.join(" and ")}`;
 
 describe.skipIf(whyNot)("users notice no command", { timeout: 20 * MINUTES }, () => {
   beforeAll(async () => {
@@ -130,32 +123,6 @@ describe.skipIf(whyNot)("users notice no command", { timeout: 20 * MINUTES }, ()
 
   afterAll(() => site.close(), 3 * MINUTES);
 
-  for (const row of ROWS) {
-    test(titleOf(row.name, row.fronts), async () => {
-      await reset("previous.deb");
-      const [url = ""] = await openShop(row);
-      // The administrator installs the new command first. Both Tomcats keep the previous jar.
-      await one.run("dpkg -i session-mesh.deb; session-mesh status --wait 60");
-      const proxy = row.hasChecks ? undefined : FRONTS[row.fronts[0]!].unit;
-      if (proxy) await expectRefusal(UPGRADE, "proxy=");
-      await expectRestart(proxy ? `${UPGRADE} --proxy ${proxy}` : UPGRADE);
-
-      await expectUnnoticed(DEPLOY);
-      await expectRelease(2);
-      await expectUnnoticed("session-mesh rollback");
-      await expectRelease(1);
-
-      // Sticky users are all on one host by now, which would soon look like a drain.
-      welcome(url);
-      await expectNoHarm("new users");
-      if (proxy) {
-        await expectRefusal(ROLL, "proxy=");
-        await one.run(`echo proxy=${proxy} >>${SITE_FILE}`);
-      }
-      await expectRestart(ROLL);
-    });
-  }
-
   test("a slow check that outlasts the unit's time to stop", async () => {
     await reset("session-mesh.deb", "TimeoutStopSec=40");
     await openShop({ balancer: haproxy(SLOW_CHECK), fronts: ["Apache"], hasChecks: true });
@@ -163,6 +130,29 @@ describe.skipIf(whyNot)("users notice no command", { timeout: 20 * MINUTES }, ()
     await expectUnnoticed(`${DEPLOY} --pause 0`, /^exit 0.*stays ready/s);
     await expectRelease(2);
   });
+
+  for (const row of ROWS) {
+    const title = `${row.name} before ${row.fronts.join(" and ")}`;
+    const proxy = row.hasChecks ? undefined : FRONTS[row.fronts[0]!].unit;
+
+    test(`${title}: upgrade`, async () => {
+      await reset("previous.deb");
+      // The administrator installs the new command first. Both Tomcats keep the previous jar.
+      await one.run("dpkg -i session-mesh.deb; session-mesh status --wait 60");
+      await openShop(row);
+      await expectRestart(UPGRADE, proxy);
+    });
+
+    test(`${title}: roll, deploy and rollback`, async () => {
+      await reset("session-mesh.deb");
+      await openShop(row);
+      await expectRestart(ROLL, proxy);
+      await expectUnnoticed(DEPLOY);
+      await expectRelease(2);
+      await expectUnnoticed("session-mesh rollback");
+      await expectRelease(1);
+    });
+  }
 
   test("a drain that the balancer does not tell", async () => {
     await reset("session-mesh.deb");

@@ -48,7 +48,8 @@ class LastTomcatTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void requestsAvoidAFailingReleaseUntilItIsReplacedOrTheCommandEnds(boolean isReplaced) throws Exception {
+  void requestsAvoidAFailingReleaseUntilItIsReplacedOrTheCommandEnds(boolean isReplaced)
+      throws Exception {
     Server server = site.start();
     Context failing = server.add("/shop");
     String probe = server.url(Server.READY + "?app=/shop");
@@ -58,7 +59,8 @@ class LastTomcatTest {
     Files.write(fileOf(server), lines, StandardOpenOption.APPEND);
     new Browser().get(probe, "Session-Mesh-Probe", "");
     ServletContext old = failing.getServletContext();
-    String url = server.url("/shop/" + Server.query((it, response) -> old.equals(it.getServletContext())));
+    String url =
+        server.url("/shop/" + Server.query((it, response) -> old.equals(it.getServletContext())));
     Task<Browser.Page> held = Task.call(() -> new Browser().get(url));
     held.assertWaits(300);
     assertEquals("true", new Browser().get(url, "User-Agent", "session-mesh-deploy").toString());

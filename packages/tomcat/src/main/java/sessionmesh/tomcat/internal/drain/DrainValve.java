@@ -49,7 +49,8 @@ public final class DrainValve implements Valve {
       }
       if (drain.isKeepAliveDisabled()) endHttpConnection(request, response);
       Deadline arrival = Deadline.afterMs(0);
-      if (request.getNote(ENTERED_NOTE) == null) drain.requestHolder.holdIfFailing(request, arrival);
+      if (request.getNote(ENTERED_NOTE) == null)
+        drain.requestHolder.holdIfFailing(request, arrival);
       RedeployWindow window = tryServe(request, response);
       if (window != null) holdAndServe(window, arrival, request, response);
       if (drain.isClosing()) endAjpConnection(request, response);
@@ -59,7 +60,8 @@ public final class DrainValve implements Valve {
     }
   }
 
-  private void holdAndServe(RedeployWindow firstWindow, Deadline arrival, Request request, Response response)
+  private void holdAndServe(
+      RedeployWindow firstWindow, Deadline arrival, Request request, Response response)
       throws IOException {
     RedeployWindow window = firstWindow;
     while (window != null && drain.requestHolder.hold(window, request, arrival)) {
