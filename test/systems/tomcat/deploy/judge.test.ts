@@ -135,18 +135,25 @@ describe.skipIf(missing ?? missingProxy)("a deploy", { timeout: 2 * PATIENCE_MS 
   });
 });
 
-describe.skipIf(missing ?? missingProxy)("without health checks", { timeout: 2 * PATIENCE_MS }, () => {
-  const site = shareSite("10");
+describe.skipIf(missing ?? missingProxy)(
+  "without health checks",
+  { timeout: 2 * PATIENCE_MS },
+  () => {
+    const site = shareSite("10");
 
-  test("the users of a release whose cart fails wait for its rollback", async () => {
-    const machines = [site().machine, await site().otherMachine()];
-    const shop = await openShop(machines, BACKEND.replace("default-server check", "default-server"));
-    const deploy = shop.start(await site().wars.build("cartless"));
-    await deploy.untilPrinted(/now wait for the earlier release/, PATIENCE_MS);
-    const heldAtMs = Date.now();
-    expect(await ending(deploy)).toMatch(/^exit 1.*REFUSED.*earlier release again/s);
-    expect(shop.failures.length).toBeGreaterThan(0);
-    expect(shop.failures.filter(({ atMs }) => atMs > heldAtMs + 1_000)).toEqual([]);
-    expect(await shop.releases()).toEqual(["200 first", "200 first"]);
-  });
-});
+    test("the users of a release whose cart fails wait for its rollback", async () => {
+      const machines = [site().machine, await site().otherMachine()];
+      const shop = await openShop(
+        machines,
+        BACKEND.replace("default-server check", "default-server"),
+      );
+      const deploy = shop.start(await site().wars.build("cartless"));
+      await deploy.untilPrinted(/now wait for the earlier release/, PATIENCE_MS);
+      const heldAtMs = Date.now();
+      expect(await ending(deploy)).toMatch(/^exit 1.*REFUSED.*earlier release again/s);
+      expect(shop.failures.length).toBeGreaterThan(0);
+      expect(shop.failures.filter(({ atMs }) => atMs > heldAtMs + 1_000)).toEqual([]);
+      expect(await shop.releases()).toEqual(["200 first", "200 first"]);
+    });
+  },
+);

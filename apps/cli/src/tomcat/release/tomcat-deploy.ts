@@ -72,7 +72,8 @@ async function deployAndRecord(file: string, flags: DeployFlags, outcome: Outcom
   try {
     const appStatus = await requirePossible(app, war, layout, flags);
     tomcat = localTomcat(app);
-    if (isWayBack && !flags.alone) await leaveFailingRelease(app, checksum, tomcat, flags.restart === true);
+    if (isWayBack && !flags.alone)
+      await leaveFailingRelease(app, checksum, tomcat, flags.restart === true);
     await deploy({ app, appStatus, tomcat, war, layout }, flags, signal, attempt);
     attempt.isDeployed = true;
   } finally {
