@@ -17,6 +17,13 @@ import type { Act } from "./act.js";
 export const JAVA_8 = process.env.JAVA8 ?? join(homedir(), ".cache/session-mesh/java8/bin/java");
 
 const SOURCES = join(import.meta.dirname, "../java/live");
+
+/** Node strips its types. Compiling the sources on each machine would take longer than the tests. */
+const ACT = readFileSync(join(import.meta.dirname, "act.ts"), "utf8").replace(
+  /"[./]+apps\/cli\/src/g,
+  '"/repo/apps/cli/dist',
+);
+
 const QUICK = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m";
 const START_MS = 180_000;
 
@@ -71,7 +78,7 @@ export class Host extends SystemdServer {
   }
 
   lineOf(name: Act): string {
-    return `env -C /repo node --import tsx test/systems/tomcat/live/act.ts ${name} ${this.base}`;
+    return `node /opt/act.mts ${name} ${this.base}`;
   }
 
   async get(path: string): Promise<string> {
@@ -118,6 +125,7 @@ export class Hosts {
       lines.push(
         `server tomcat ${host.address}:8080 namespace ${this.#site.network.hub.namespace}`,
       );
+      host.write("/opt/act.mts", ACT);
       await host.run("ln -s /repo/apps/cli/dist/main.js /usr/bin/session-mesh");
     }
     const file = join(this.#scratch.path, "entrance.cfg");

@@ -19,6 +19,10 @@ const WAIT_MS_MAX = 3_000;
 /** Tomcat looks for changed files each second. */
 const REDEPLOY_MS = 3_000;
 
+/** A class in `lib` comes before that in Tomcat's jar. */
+const RENAME_FIELD = `cd lib; class=org/apache/catalina/core/StandardContext.class
+  jar -xf /usr/share/tomcat10/lib/catalina.jar $class; LC_ALL=C sed -i s/managerLock/managerLatc/g $class`;
+
 const whyNot =
   missingFor("9") ??
   missingFor("10") ??
@@ -41,14 +45,10 @@ const cart = (browser: Browser, host: Host, app: string): Promise<string> =>
 const fill = (host: Host, app: string, count: number, bytes: number): Promise<string> =>
   host.run(`curl -fs 'localhost:8080/${app}/fill?bytes=${bytes}&n=[1-${count}]' >/dev/null`);
 
-/** Kills the command as soon as it has printed that. */
-async function killAt(host: Host, name: Act, printed: RegExp): Promise<void> {
-  const command = host.start(`sh -c "echo pid \\$\\$; exec ${host.lineOf(name)}"`);
-  const pid = await command.untilPrinted(/pid (\d+)/);
-  await command.untilPrinted(printed, MINUTES);
-  await host.try(`kill -KILL ${pid}`);
-  await command.exited;
-}
+/** Kills the command as soon as it has printed a line that matches. */
+const killAt = (host: Host, name: Act, line: string): Promise<string> =>
+  host.run(`rm -f /tmp/out; mkfifo /tmp/out; ${host.lineOf(name)} >/tmp/out &
+    grep -qm1 '${line}' /tmp/out; kill -KILL $! || true; wait`);
 
 async function expectNoHarm(users: Users): Promise<void> {
   await users.leave();
@@ -131,10 +131,10 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
     expect(await one.files()).toBe(plainFiles);
     expect(await one.get(READY)).toMatch(/404/);
 
-    await killAt(one, "connectLive", /Wrote .*\.jar/);
+    await killAt(one, "connectLive", "Wrote .*jar$");
     await sleep(REDEPLOY_MS);
     expect(await one.get("/shop/manager")).toBe("StandardManager");
-    await killAt(one, "connectLive", /Wrote \S*context.xml\n/);
+    await killAt(one, "connectLive", "Wrote .*context.xml$");
     await expect.poll(() => one.get("/shop/manager"), { timeout: 10_000 }).toBe("MeshManager");
     expect(await one.act("liveStateOf")).toContain("connecting");
     await expectNoHarm(users);
@@ -162,7 +162,7 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
     await hosts.untilSidecarsAreUp();
     expect(await cart(user, one, "shop")).toBe("2");
 
-    await killAt(one, "disconnectLive", /Wrote \S*context.xml\n/);
+    await killAt(one, "disconnectLive", "Wrote .*context.xml$");
     for (const host of hosts.all) expect(await host.act("disconnectLive")).toMatch(/^exit 0/);
     await sleep(REDEPLOY_MS);
     expect(await cart(user, two, "shop")).toBe("3");
@@ -266,6 +266,7 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
         ),
       },
     ],
+    ["its version lacks StandardContext.managerLock", { prepare: RENAME_FIELD }],
     ["Java accepts no agent", { flags: "-XX:+DisableAttachMechanism" }],
     ["Java has not loaded the agent", { flags: "-XX:-EnableDynamicAgentLoading" }],
   ])("needs a restart if %s, and says so before any change", async ([reason, installation]) => {

@@ -73,7 +73,7 @@ export class Users {
     const closed = once(socket, "close").then(([code]) => `the close code ${code}`);
     for (let count = 1; !this.#isOver && this.harm.length === 0; count++) {
       socket.send("hello");
-      const reply = once(socket, "message").then(String);
+      const reply = once(socket, "message").then(([data]) => String(data));
       await this.#expect(String(count), "the WebSocket", Promise.race([reply, closed]));
       if (count % 20 === 0)
         await this.#expect(String(count / 20), "its cart", post(browser, `${url}/cart`));

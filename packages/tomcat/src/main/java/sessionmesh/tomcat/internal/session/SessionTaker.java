@@ -131,6 +131,8 @@ public final class SessionTaker {
     StandardSession target = (StandardSession) plain.createEmptySession();
     target.setValid(true);
     SessionTransfer transfer = new SessionTransfer(source, target);
+    // Unequal times would look like a running request to a later move.
+    PrivateField.LAST_ACCESSED_TIME.set(target, target.getThisAccessedTimeInternal());
     transfer.redirect();
     target.setId(cookie, false);
     taken.put(id, new Taken(transfer));
