@@ -160,7 +160,7 @@ export class Hosts {
       host.upload(await this.#archiveOf(version));
       host.write("/etc/systemd/system/tomcat.service", ARCHIVE_UNIT);
       await host.run(`mkdir /opt/tomcat; cd /opt/tomcat; chmod a+x /root
-        tar --strip-components 1 -xf /tmp/tomcat-${version}.tar.gz; rm -r webapps/*
+        tar --strip-components 1 -xf /tmp/tomcat-${version}.tar.gz; rm -r webapps/*; mkdir -p conf/Catalina/localhost
         chmod -R a+rX .; chown -R tomcat: logs temp work webapps`);
     }
     const live = join(this.#scratch.path, version?.startsWith("9") ? "9" : "10");
@@ -182,10 +182,12 @@ export class Hosts {
     );
   }
 
-  /** The application `live` as a WAR. */
+  /** Another release of the application `live`. */
   war(): string {
     const file = join(this.#scratch.path, "live.war");
-    execFileSync("jar", ["-cf", file, "-C", join(this.#scratch.path, "10"), "."]);
+    const app = join(this.#scratch.path, "10");
+    writeFileSync(join(app, "news.txt"), "A new release");
+    execFileSync("jar", ["-cf", file, "-C", app, "."]);
     return file;
   }
 

@@ -67,7 +67,7 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
   test.for<[string, string, Installation]>([
     ["Debian's Tomcat 10", "ten", {}],
     ["Tomcat 9.0.48 on Java 8", "nine", { version: "9.0.48", java: JAVA_8 }],
-    ["Tomcat 11 on Java 21", "eleven", { version: "11.0.30", java: JAVA_21.command }],
+    ["Tomcat 11 on Java 21", "eleven", { version: "11.0.13", java: JAVA_21.command }],
   ])("%s comes, leaves and comes again unnoticed", async ([, app, installation]) => {
     await hosts.install(one, { ...installation, apps: [app, `mail-${app}`] });
     const [plainFiles, [start]] = [await one.files(), (await one.get(`/${app}/`)).split(" ")];
@@ -150,33 +150,36 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
   });
 
   test("the next deploy and reboot keep the sessions, and a removal gives each to one host", async () => {
-    const user = await logIn(one, "shop");
+    const prepare = "jar -cf webapps/store.war -C webapps/store .; rm -r webapps/store";
+    await Promise.all(hosts.all.map((host) => hosts.install(host, { apps: ["store"], prepare })));
+    const user = await logIn(one, "store");
+    for (const host of hosts.all) expect(await host.act("connectLive")).toMatch(/^exit 0/);
     const war = hosts.war();
     one.upload(war);
     await one.run(
-      `node /usr/bin/session-mesh tomcat deploy /tmp/${basename(war)} --app /shop --tomcat ${one.base}`,
+      `node /usr/bin/session-mesh tomcat deploy /tmp/${basename(war)} --app /store --tomcat ${one.base}`,
     );
-    expect(await cart(user, one, "shop")).toBe("1");
+    expect(await cart(user, one, "store")).toBe("1");
     await one.reboot();
-    await one.untilServing("/shop/");
+    await one.untilServing("/store/");
     await hosts.untilSidecarsAreUp();
-    expect(await cart(user, one, "shop")).toBe("2");
+    expect(await cart(user, one, "store")).toBe("2");
 
     await killAt(one, "disconnectLive", "Wrote .*context.xml$");
     for (const host of hosts.all) expect(await host.act("disconnectLive")).toMatch(/^exit 0/);
     await sleep(REDEPLOY_MS);
-    expect(await cart(user, two, "shop")).toBe("3");
+    expect(await cart(user, two, "store")).toBe("3");
     await sleep(REDEPLOY_MS);
-    expect(await cart(user, one, "shop")).toBe("nobody");
+    expect(await cart(user, one, "store")).toBe("nobody");
     for (const host of hosts.all) expect(await host.act("finishRemoval")).toMatch(/^exit 0/);
-    expect(await cart(user, two, "shop")).toBe("4");
-    const before = await two.get("/shop/");
+    expect(await cart(user, two, "store")).toBe("4");
+    const before = await two.get("/store/");
     await two.run(`touch ${two.base}/conf/context.xml`);
-    await expect.poll(() => two.get("/shop/"), { timeout: 20_000 }).toMatch(/^\S+ 0 0$/);
+    await expect.poll(() => two.get("/store/"), { timeout: 20_000 }).toMatch(/^\S+ 0 0$/);
     expect(before).not.toMatch(/ 0 0$/);
-    expect(await two.get("/shop/manager")).toBe("StandardManager");
+    expect(await two.get("/store/manager")).toBe("StandardManager");
     await two.run("systemctl restart tomcat10");
-    await two.untilServing("/shop/");
+    await two.untilServing("/store/");
     await two.run("systemctl stop tomcat10");
   });
 

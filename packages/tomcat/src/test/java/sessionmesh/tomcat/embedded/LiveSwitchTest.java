@@ -125,7 +125,7 @@ class LiveSwitchTest {
     link.cut();
     Assertions.assertThrows(
         MeshUnavailableException.class, () -> LiveSwitch.prove(applications, xml("")));
-    assertEquals("ok", tomcat.check());
+    assertTrue(tomcat.check().startsWith("404"));
   }
 
   @Test
@@ -291,6 +291,24 @@ class LiveSwitchTest {
     untilEquals("[1, 0, 0]", this::progress);
     assertEquals("tea", tomcat.get(ada, "cart"));
     untilEquals("ada", () -> other.who(ada.copy()));
+  }
+
+  @Test
+  void userWithAnEndlessRequestLeavesTheMeshToo() throws Exception {
+    connect("drainMs='0'");
+    other.set(user, "cart", "tea");
+    assertEquals("tea", tomcat.get(user, "cart"));
+    Gate gate = new Gate();
+    Task<Browser.Page> stream = begin(gate, Server.reading("cart"));
+    LiveSwitch.disconnect(applications, PLAIN);
+    untilTaken(user);
+    tomcat.set(user, "cart", "jam");
+    untilEquals("no session", () -> other.get(user.copy(), "cart"));
+    LiveSwitch.finish(applications);
+    gate.open();
+    assertEquals("jam", stream.result().toString());
+    assertEquals("jam", tomcat.get(user, "cart"));
+    assertEquals(List.of(), tomcat.ended);
   }
 
   @Test

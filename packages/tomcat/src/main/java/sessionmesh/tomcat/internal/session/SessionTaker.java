@@ -25,8 +25,7 @@ import sessionmesh.tomcat.internal.sidecar.MeshClient;
 
 /**
  * Lets Tomcat's own Manager take a session out of the mesh when its user comes. So the load
- * balancer chooses each session's Tomcat, whatever it is sticky by. Until then, and while another
- * request uses the session, the mesh serves it.
+ * balancer chooses each session's Tomcat, whatever it is sticky by. Until then, the mesh serves it.
  */
 public final class SessionTaker {
   private static final Log LOG = LogFactory.getLog(SessionTaker.class);
@@ -44,6 +43,7 @@ public final class SessionTaker {
   private final SessionRepository repository;
   private final Function<String, Session> meshFinder;
   private final MeshClient client;
+  private final long sparingMs;
   private final long beganNanos = System.nanoTime();
 
   /** The plain Manager's own map. */
@@ -66,12 +66,19 @@ public final class SessionTaker {
     }
   }
 
-  /** Prepares the plain Manager, which has no requests yet. */
+  /**
+   * Prepares the plain Manager, which has no requests yet.
+   *
+   * @param sparingMs how long a session with a running request is left alone. An event stream would
+   *     otherwise keep its user in the mesh until the end
+   */
   public SessionTaker(
       StandardManager plain,
       SessionRepository repository,
       Function<String, Session> meshFinder,
-      IntSupplier meshCount) {
+      IntSupplier meshCount,
+      long sparingMs) {
+    this.sparingMs = sparingMs;
     this.plain = plain;
     this.repository = repository;
     this.meshFinder = meshFinder;
@@ -102,7 +109,8 @@ public final class SessionTaker {
     synchronized (lockOf(id)) {
       // On another thread, so that the load is no part of this request.
       if (isUsersRequest(cookie, id) && !sessions.containsKey(cookie))
-        HelperExecutor.runOnNewThread("session-mesh taker", () -> take(cookie, true));
+        HelperExecutor.runOnNewThread(
+            "session-mesh taker", () -> take(cookie, ageMs() < sparingMs));
       own = sessions.get(cookie);
       return own != null || taken.containsKey(id) ? own : meshFinder.apply(id);
     }
@@ -117,7 +125,11 @@ public final class SessionTaker {
     return exchange != null
         && cookie.equals(exchange.requestedId())
         && !exchange.hasLookedUp(repository.services.application.context, id)
-        && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos) >= SETTLE_MS;
+        && ageMs() >= SETTLE_MS;
+  }
+
+  private long ageMs() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
   }
 
   /** The session's new id is the cookie, because only we can read a rerouted one. */
