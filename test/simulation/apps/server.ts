@@ -97,7 +97,7 @@ export class Server {
     const own = { runtime, idKey: ID_KEY, limits, lifeMsMax: limits.absoluteMs, emit: ignore };
     this.#run = run;
     this.#processes = processes;
-    this.#users = new Users({ ...own, path: ["user"] });
+    this.#users = new Users({ ...own, path: ["user"], warnOnce: () => {} });
     this.#users.attach(run.replica);
     this.#records = new SessionRecords({ ...own, ids, frames: new PeerFrames(runtime) });
     const context = {

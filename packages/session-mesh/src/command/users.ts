@@ -70,7 +70,7 @@ function notesOf({ node, users, unknown, otherKeys, silent, isComplete }: UserLi
     const { sessions, applications } = unknown;
     const of = applications.length > 0 ? ` of ${applications.join(", ")}` : "";
     notes.push(
-      `${counted(sessions, "session")}${of} ${sessions === 1 ? "has" : "have"} no known user. If the application keeps its login in an attribute of the session, name that attribute in \`userAttribute\`.`,
+      `${counted(sessions, "session")}${of} ${sessions === 1 ? "has" : "have"} no known user. If the application keeps its login in an attribute of the session, let \`userAttribute\` lead to the user's name or id there.`,
     );
   }
   if (otherKeys > 0) {

@@ -26,6 +26,7 @@ import {
   type UserLogin,
   type UserName,
 } from "@session-mesh/core";
+import { logLine } from "../messages/log-lines.js";
 import { errorText, meshError } from "../messages/mesh-error.js";
 import type { SystemRuntime } from "../runtime/system-runtime.js";
 import { dropsDraftOf } from "./drafts.js";
@@ -40,6 +41,8 @@ export interface UsersParts {
   readonly limits: Limits;
   readonly lifeMsMax: Millis;
   emit(event: EventBody): void;
+  /** Logs a line, unless one with this `id` has been logged. */
+  warnOnce(id: string, line: string): void;
 }
 
 /** A commit, as far as it concerns the session's user. */
@@ -56,6 +59,9 @@ interface UserCommit {
 /** The time of a login that another store has recorded without one. Every cutoff ends it. */
 export const UNKNOWN_LOGIN_MS: Millis = 0;
 
+/** The fields that identify a user who is stored as an object. The first that has a value counts. */
+const ID_FIELDS = ["id", "_id"];
+
 /** Tracks logins and cutoffs, and ends the sessions that a cutoff covers. */
 export class Users {
   readonly #parts: UsersParts;
@@ -64,6 +70,13 @@ export class Users {
   readonly #index: UserIndex;
   /** The keys of the user's attribute and of the objects around it, the outermost first. */
   readonly #keys: string[] = [];
+  /** The keys of the `ID_FIELDS` in the user's attribute. */
+  readonly #idKeys: readonly string[];
+  /**
+   * Recorded for a login whose value names nobody, so that every node's index can find those. No
+   * user has an empty name. The alias stands for `userAttribute`, since another path may name a user.
+   */
+  readonly #unnamed: Login & { readonly aliases: readonly [UserName] };
   /** How long a session can live, and so how long a cutoff is kept. */
   #lifetimeMs: Millis;
   #replica: Pick<Replica, "isLoading"> | undefined;
@@ -79,6 +92,10 @@ export class Users {
     });
     this.#index = this.#revocations.index;
     for (const name of parts.path) this.#keys.push(fieldKey(this.#keys.at(-1) ?? "", name));
+    const key = this.#keys.at(-1) as string;
+    this.#idKeys = ID_FIELDS.map((name) => fieldKey(key, name));
+    const aliases = [this.#names.nameOfPath(key)] as const;
+    this.#unnamed = { user: this.#names.nameOf(""), sinceMs: UNKNOWN_LOGIN_MS, aliases };
   }
 
   /** The top-level attribute that holds the user. */
@@ -88,7 +105,13 @@ export class Users {
 
   /** The user that a session's value names. */
   userIn(value: unknown): string | undefined {
-    return userAt(value, this.#parts.path);
+    return userAt(value, this.#parts.path) || undefined;
+  }
+
+  /** The login in a session's envelope, if it names a user. */
+  loginIn(fields: SessionState["fields"]): Login | undefined {
+    const login = loginIn(fields, Infinity);
+    return login?.user === this.#unnamed.user ? undefined : login;
   }
 
   /** Whether a commit assigns or deletes the user's attribute, or what includes it (M14 to M16). */
@@ -102,7 +125,9 @@ export class Users {
       if (dropsDraftOf(outermost, operation)) return true;
       const isAssigned = operation.kind === "set" && isOfAssignment(operation);
       const isWhole = isAssigned || isGrouped || operation.kind === "clear";
-      return isWhole && this.#keys.includes(operation.key);
+      return (
+        isWhole && (this.#keys.includes(operation.key) || this.#idKeys.includes(operation.key))
+      );
     });
   }
 
@@ -115,9 +140,12 @@ export class Users {
     userRead: string | undefined,
     { value, createdAtMs, fields, isRewritten, loginAtMs }: UserCommit,
   ): ShellFields | undefined {
-    const user = this.userIn(value);
+    const user = userAt(value, this.#parts.path);
+    const read = fields && loginIn(fields, Infinity);
+    if (user === UNNAMED) return this.#fieldsOfUnnamed(isRewritten ? undefined : read);
     if (user === userRead && !isRewritten) {
-      return user === undefined ? undefined : this.#fieldsOfOld(session, user, createdAtMs);
+      if (user !== undefined) return this.#fieldsOfOld(session, user, createdAtMs, fields);
+      if (read?.user !== this.#unnamed.user) return undefined;
     }
     if (user === undefined) return fieldsOfLogin(undefined);
     const name = this.#names.nameOf(user);
@@ -125,7 +153,6 @@ export class Users {
       return fieldsOfLogin({ user: name, sinceMs: loginAtMs });
     if (user !== userRead) return fieldsOfLogin(this.#revocations.loginNow(name));
     // The login keeps its time, or it would escape a cutoff that this node has yet to hear of.
-    const read = fields && loginIn(fields, Infinity);
     return fieldsOfLogin(
       read?.user === name ? read : { user: name, sinceMs: Math.floor(createdAtMs) },
     );
@@ -142,10 +169,11 @@ export class Users {
    */
   attach(replica: Replica): void {
     this.#replica = replica;
-    replica.userKey = this.#keys.at(-1);
+    replica.userKeys = this.#idKeys;
     replica.isRevoked = (session) => {
       if (this.#index.cutoffCount === 0) return false;
-      if (this.#revocations.loginOf(replica, session)) return false;
+      const login = this.#revocations.loginOf(replica, session);
+      if (login && login.user !== this.#unnamed.user) return false;
       const copy = replica.get(session, "value");
       if (copy.status !== "held") return false;
       const user = this.userIn(copy.snapshot().value);
@@ -172,7 +200,7 @@ export class Users {
   /** Whether a cutoff covers a session that was just loaded, or written before `userAttribute`. */
   isCutOff(session: SessionId, value: object, createdAtMs: Millis): boolean {
     if (this.#index.cutoffCount === 0 && !this.isLoading) return false;
-    const text = userAt(value, this.#parts.path);
+    const text = this.userIn(value);
     if (text === undefined) return false;
     const user = this.#names.nameOf(text);
     this.loadCutoffs({ user, sinceMs: createdAtMs });
@@ -250,6 +278,16 @@ export class Users {
     return revoked;
   }
 
+  /** Throws a MeshError if a live session has a login that names nobody, and so may be anyone's. */
+  requireNamedLogins(): void {
+    const [name] = this.#unnamed.aliases;
+    const found = this.#parts.runtime.run((replica) =>
+      this.#revocations.loginsOf(replica, name, 1),
+    );
+    if (found.length > 0)
+      throw meshError("SM_REVOKE_INCOMPLETE", { path: this.#parts.path.join(".") });
+  }
+
   /** The user's live sessions that are held here, the latest login first. */
   loginsOf(user: unknown, countMax?: number): UserLogin[] {
     const name = this.#nameOf(user);
@@ -266,14 +304,29 @@ export class Users {
 
   #nameOf(user: unknown): UserName {
     const text = userTextOf(user);
-    if (text !== undefined) return this.#names.nameOf(text);
+    if (text) return this.#names.nameOf(text);
     throw meshError("SM_INVALID_USER", {});
   }
 
+  #fieldsOfUnnamed(recorded: Login | undefined): ShellFields | undefined {
+    if (recorded?.aliases?.[0] === this.#unnamed.aliases[0]) return undefined;
+    const id = "SM_USER_UNNAMED";
+    this.#parts.warnOnce(id, logLine(id, { path: this.#parts.path.join(".") }));
+    return fieldsOfLogin(this.#unnamed);
+  }
+
   /** Dates the login of an unmarked session to its creation. */
-  #fieldsOfOld(session: SessionId, user: string, createdAtMs: Millis): ShellFields | undefined {
+  #fieldsOfOld(
+    session: SessionId,
+    user: string,
+    createdAtMs: Millis,
+    read: UserCommit["fields"],
+  ): ShellFields | undefined {
     const state = this.#parts.runtime.run((replica) => replica.get(session, "envelope"));
-    if (state.status !== "held" || hasUserField(state.fields)) return undefined;
+    if (state.status !== "held" || this.loginIn(state.fields)) return undefined;
+    // A record of no user is from a logout since the read, or from a writer that missed this user.
+    const wasMissed = read !== undefined && hasUserField(read) && !this.loginIn(read);
+    if (hasUserField(state.fields) && !wasMissed) return undefined;
     const sinceMs = Math.floor(createdAtMs);
     return fieldsOfLogin({ user: this.#names.nameOf(user), sinceMs });
   }
@@ -326,6 +379,11 @@ export class UserNames {
     return name;
   }
 
+  /** A name that stands for the key of `userAttribute`, and is that of no user. */
+  nameOfPath(key: string): UserName {
+    return this.#hash("path", key) as UserName;
+  }
+
   /** The id of the session that holds a user's cutoffs of one day; `salt` gives another for the same. */
   cutoffIdOf(user: UserName, day: number, salt = ""): SessionId {
     return this.#hash("cutoff", `${user} ${day} ${salt}`) as SessionId;
@@ -362,6 +420,9 @@ export function userPathOf(attribute: string | UserPath): UserPath {
   return typeof attribute === "string" ? attribute.split(".") : [...attribute];
 }
 
+/** In place of a user's text: there is a value, such as `{ email }` or `true`, but it names nobody. */
+const UNNAMED = "";
+
 /** The user that a session's value names; never throws, whatever an application put there. */
 function userAt(value: unknown, path: UserPath): string | undefined {
   try {
@@ -379,11 +440,25 @@ function userAt(value: unknown, path: UserPath): string | undefined {
   }
 }
 
-/** A user as text: 7 and "7" are the same. Undefined for values that cannot name a user. */
+/**
+ * A user as text: 7, "7" and `{ id: 7 }` are the same. Undefined for what stands for no login, such
+ * as `null`, `{}` and `{ id: null }`.
+ */
 function userTextOf(user: unknown): string | undefined {
   const stored = asStored(user);
-  if (typeof stored === "string") return stored === "" ? undefined : stored;
-  return typeof stored === "number" && Number.isFinite(stored) ? String(stored) : undefined;
+  if (typeof stored !== "object" || stored === null) return idTextOf(stored);
+  const fields = stored as Record<string, unknown>;
+  const ids = ID_FIELDS.filter((name) => Object.hasOwn(fields, name) && fields[name] !== undefined);
+  if (ids.length === 0)
+    return Object.values(fields).some((it) => it !== undefined) ? UNNAMED : undefined;
+  const texts = ids.map((name) => idTextOf(asStored(fields[name])));
+  return texts.find(Boolean) ?? texts.find((text) => text === UNNAMED);
+}
+
+function idTextOf(stored: unknown): string | undefined {
+  if (typeof stored === "number") return Number.isFinite(stored) ? String(stored) : undefined;
+  if (!stored) return undefined;
+  return typeof stored === "string" ? stored : UNNAMED;
 }
 
 /** The value as a session stores it: database ids become text. */

@@ -369,7 +369,7 @@ describe.each(["sess:", "shop:", "meshSession"])("with %s, the sample of revoke"
     return { change, visit: (code: Code) => b(ada, code) };
   }
 
-  test.each(["passport.user", "passport.user.username"])(
+  test.each(["passport", "passport.user.username"])(
     "throws if it ends nothing, because userAttribute is %s",
     async (userAttribute) => {
       const { change, visit } = await logIn(userAttribute);
@@ -377,6 +377,11 @@ describe.each(["sess:", "shop:", "meshSession"])("with %s, the sample of revoke"
       expect(await visit(isLoggedIn)).toBe(true);
     },
   );
+
+  test("finds the user in Passport's object", async () => {
+    const { change } = await logIn("passport.user");
+    await expect(change()).resolves.toBeUndefined();
+  });
 
   test("keeps the caller's own cookie lifetime", async () => {
     const { change, visit } = await logIn("passport.user.id");

@@ -4,8 +4,6 @@
  */
 import { setImmediate } from "node:timers/promises";
 import {
-  hasUserField,
-  loginIn,
   type Millis,
   PARTITION_COUNT,
   type SessionId,
@@ -146,7 +144,7 @@ class UserTally {
     if (application && this.#applications.size < APPLICATIONS_MAX)
       this.#applications.add(application);
     if (this.#application !== undefined && application !== this.#application) return;
-    const login = loginIn(copy.fields, Infinity)?.user;
+    const login = this.#parts.users?.loginIn(copy.fields)?.user;
     const user = login ?? (origin.keeper === "tomcat" ? undefined : this.#unmarked(name, copy));
     if (user === undefined) {
       this.#unknownCount += 1;
@@ -163,10 +161,10 @@ class UserTally {
     }
   }
 
-  /** The hashed user of a session that was last written before `userAttribute` was set. */
-  #unmarked(name: SessionId, { fields, createdAtMs }: SessionState): string | undefined {
+  /** The hashed user of a session that was last written without a record of its user. */
+  #unmarked(name: SessionId, { createdAtMs }: SessionState): string | undefined {
     const { users, naming } = this.#parts;
-    if (!users || hasUserField(fields)) return undefined;
+    if (!users) return undefined;
     const { user } = naming().userIn(name);
     const login = user === null ? undefined : users.hashed(user, [], createdAtMs);
     return login && !users.isEnded(login) ? login.user : undefined;
