@@ -13,7 +13,7 @@ export interface CounterHandle {
   increment(by?: number): number;
   /** Subtracts `by`, and returns the new value. */
   decrement(by?: number): number;
-  /** Resets the counter to 0. Concurrent increments on other nodes are kept. */
+  /** Resets the counter to 0, as an assignment of 0 does. Concurrent increments are kept. */
   reset(): void;
 }
 
@@ -35,8 +35,10 @@ export function counterAt(path: readonly string[], snapshot: () => Snapshot): Co
     if (!Number.isFinite(by)) {
       throw new TypeError(errorText("SM_COUNTER_AMOUNT", { amount: String(by) }));
     }
-    declareCounter(snapshot(), path);
-    return write(read() + by);
+    const total = read() + by;
+    const countsToZero = total === 0 && by !== 0;
+    declareCounter(snapshot(), path, !countsToZero);
+    return write(total);
   };
   return {
     get value() {

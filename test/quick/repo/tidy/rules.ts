@@ -25,7 +25,7 @@ const CORE_LAYERS = `
   replication/pusher replication/push-receiver replication/acks replication
   disk/disk-scan disk/journal-format disk/checkpoint-pace disk/journal disk/journal-replay disk
   budgets/logout-inference budgets/tombstone-holds budgets
-  overlaps/footprint overlaps/writes overlaps/rule
+  overlaps/footprint overlaps/writes overlaps/removed-objects overlaps/rule
   local/id-reuse local/renewals local/session-state local/local-sessions local
   reads/pull-batches reads/pulls reads/freshness reads/unshared-revisions reads/missed-changes
   reads/open reads overlaps

@@ -189,7 +189,9 @@ class ModelCommit {
     if (!shown) return this.#put(path, wanted);
     if (wanted.k === "counter") return this.#counter(path, shown, wanted);
     if (shown === "counter" && wanted.k === "scalar" && typeof wanted.value === "number") {
-      return this.#counter(path, shown, { k: "counter", total: wanted.value });
+      const isReset = wanted.value === 0 && this.#base.total(path) !== 0;
+      const reset = isReset && { resetTo: 0 };
+      return this.#counter(path, shown, { k: "counter", total: wanted.value, ...reset });
     }
     if (shown === "scalar" && wanted.k === "scalar") {
       if (this.#base.scalar(path) === wanted.value) return false;
