@@ -266,6 +266,18 @@ describe("P9: a pull", () => {
     ]);
   });
 
+  test("counts each read that shares it towards pullsMax, until it ends", () => {
+    const node = trio({ pullsMax: 2 });
+    const reads = [pull(node), pull(node), pull(node)];
+    const outcomes = [undefined, undefined, { status: "unknown" }];
+    expect(reads.map((read) => read())).toMatchObject(outcomes);
+    answer(node, "b", copyAt(1));
+    expect([pull(node, sessionId(2))(), pull(node, sessionId(2))()]).toEqual([
+      undefined,
+      undefined,
+    ]);
+  });
+
   test("is answered with the local copy when a peer sends it", () => {
     const node = trio();
     arrive(node, 1);

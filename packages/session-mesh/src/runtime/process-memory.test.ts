@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { defaultLimitsFor, limitsTooHighFor } from "./process-memory.js";
 
 const MIB = 1_024 * 1_024;
-const LARGE = { heapBytes: 4_096 * MIB, totalBytes: 16_384 * MIB };
+const LARGE = { heapBytes: 16_384 * MIB, totalBytes: 65_536 * MIB };
 
 test("a large process gets the full defaults", () => {
   expect(defaultLimitsFor(LARGE)).toEqual(DEFAULT_LIMITS);
@@ -19,4 +19,12 @@ test.each([
   expect(limitsTooHighFor(memory, { ...limits, hotBytesMax: 192 * MIB })).toEqual([
     expect.stringMatching(/`limits.hotBytesMax` is 192 MiB.*Lower it to \d+/),
   ]);
+});
+
+test.each([
+  ["heap", { ...LARGE, heapBytes: 300 * MIB }],
+  ["container", { ...LARGE, totalBytes: 600 * MIB }],
+])("a small %s lets fewer requests wait", (_, memory) => {
+  const { ackWaitersMax, pullsMax, tokenWaitersMax } = defaultLimitsFor(memory);
+  expect([ackWaitersMax, pullsMax, tokenWaitersMax]).toEqual([2_400, 1_200, 1_200]);
 });

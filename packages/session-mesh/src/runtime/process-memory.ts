@@ -5,7 +5,8 @@ import { type Bytes, DEFAULT_LIMITS, type Limits } from "@session-mesh/core";
 import { logLine } from "../messages/log-lines.js";
 import { cgroupMemoryBytes } from "./cgroup-memory.js";
 
-const MIB = 1_024 * 1_024;
+const KIB = 1_024;
+const MIB = 1_024 * KIB;
 
 /** How much memory a process can use. */
 export interface ProcessMemory {
@@ -31,6 +32,18 @@ type MemoryLimit = keyof typeof SHARES;
 
 const MEMORY_LIMITS = Object.keys(SHARES) as MemoryLimit[];
 
+/**
+ * How much of the heap allows one more request to wait. A waiting Express request holds up to 20 KiB,
+ * so these queues fill at most a third of the heap, even all at once.
+ */
+const HEAP_PER_WAITER = {
+  ackWaitersMax: 128 * KIB,
+  pullsMax: 256 * KIB,
+  tokenWaitersMax: 256 * KIB,
+} as const satisfies Partial<Record<keyof Limits, Bytes>>;
+
+const WAITER_LIMITS = Object.keys(HEAP_PER_WAITER) as (keyof typeof HEAP_PER_WAITER)[];
+
 /** A limit that was set by hand is too high above this multiple of its share. */
 const TOLERANCE = 2;
 
@@ -54,6 +67,10 @@ export function defaultLimitsFor(memory: ProcessMemory): Limits {
   const limits = { ...DEFAULT_LIMITS };
   for (const limit of MEMORY_LIMITS) {
     limits[limit] = Math.min(limits[limit], shareOf(limit, memory));
+  }
+  const heapBytes = Math.min(memory.heapBytes, memory.totalBytes / 2);
+  for (const limit of WAITER_LIMITS) {
+    limits[limit] = Math.min(limits[limit], Math.ceil(heapBytes / HEAP_PER_WAITER[limit]));
   }
   return limits;
 }
