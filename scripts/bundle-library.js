@@ -35,7 +35,21 @@ const EXTERNAL = [
   "node:*",
   "msgpackr-extract",
   ...Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }),
-];
+].filter((name) => name !== "yjs");
+
+/**
+ * Core has its own copy of yjs, which sees only bytes. `session-mesh/yjs` uses the app's.
+ *
+ * @type {import("esbuild").Plugin}
+ */
+const YJS_OF_APP = {
+  name: "yjs-of-app",
+  setup({ onResolve }) {
+    onResolve({ filter: /^yjs$/ }, ({ importer }) =>
+      dirname(importer).endsWith(join(HERE, "src/yjs")) ? { external: true } : undefined,
+    );
+  },
+};
 
 /** yjs warns an app that loads two copies of it, since these cannot work together. This one never meets the app's. */
 const YJS_MARK = ["__ $YJS$ __", "__ session-mesh yjs __"];
@@ -111,7 +125,7 @@ function common() {
     alias: { "@session-mesh/core": "./packages/core/src/index.ts" },
     legalComments: "none",
     logLevel: "warning",
-    plugins: [constantVersion()],
+    plugins: [constantVersion(), YJS_OF_APP],
   };
 }
 

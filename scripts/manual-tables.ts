@@ -17,6 +17,7 @@ import { CONFIG_KEYS, type ConfigKey } from "../packages/sidecar/src/config/keys
 import { DEFAULT_LIMITS, type Limits } from "../packages/core/src/config.js";
 import { type MessageText, VALUE_ERRORS } from "../packages/core/src/errors.js";
 import { COMMAND_ERRORS } from "../packages/session-mesh/src/messages/errors/command.js";
+import { DOCUMENT_ERRORS } from "../packages/session-mesh/src/messages/errors/document.js";
 import { HTTP_ERRORS } from "../packages/session-mesh/src/messages/errors/http.js";
 import { NODE_ERRORS } from "../packages/session-mesh/src/messages/errors/node.js";
 import { OPTION_ERRORS } from "../packages/session-mesh/src/messages/errors/option.js";
@@ -66,7 +67,7 @@ export function errorTables(): Regions {
     Ports: tableOf(ofNode.filter(([, { code }]) => code === "listen")),
     Storage: tableOf(entries(STORAGE_ERRORS)),
     "The state of the mesh": tableOf(ofNode.filter(([, { code }]) => code !== "listen")),
-    "In request handlers": tableOf(entries(REQUEST_ERRORS)),
+    "In request handlers": tableOf(entries(REQUEST_ERRORS), entries(DOCUMENT_ERRORS)),
     "Values that a session cannot hold": tableOf(entries(VALUE_ERRORS)),
     "The sidecar": tableOf(entries(DAEMON_ERRORS)),
     "Setting a machine up": tableOf(

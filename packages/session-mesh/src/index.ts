@@ -45,6 +45,7 @@ export type { Readiness } from "./health/readiness.js";
 export type { AckResult, CommitOutcome } from "./sessions/acks.js";
 export type { CommitOptions, DestroyOptions } from "./sessions/write-session.js";
 export type { ExpiredSession, ExpiryListener } from "./sessions/expiry-listeners.js";
+export type { WatchEvent, WatchListener } from "./sessions/session-watchers.js";
 export type { LoadResult, OpenResult, SessionHandle } from "./sessions/session-handle.js";
 export type {
   LoadOptions,

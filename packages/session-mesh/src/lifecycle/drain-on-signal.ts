@@ -238,6 +238,8 @@ async function leave(
   const isAppDelaying = (): boolean => closer.isListening === true && others.isDelaying;
   if (isAppDelaying() && !options.isDeadlineSet) endsAtMs += delayedMs;
   await serveRequests(mesh, isAppDelaying, () => Math.max(0, forRequestsMs() - LAST_REQUESTS_MS));
+  // A socket that is told to leave earlier could reconnect to this server.
+  mesh.sessions.watchers.stop();
   await Promise.all([closer.close(forRequestsMs()), within(forRequestsMs(), hooks)]);
   if (others.isWorking) await serveWork(mesh, others, forRequestsMs());
   await successor?.drainUntilCopied(leftMs);

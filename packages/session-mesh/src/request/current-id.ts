@@ -83,8 +83,14 @@ export class CurrentId {
   get isBlank(): boolean {
     return (
       this.baseline.birth !== undefined &&
+      !this.hasDocuments &&
       Object.values(this.#attributes).every((value) => value === undefined)
     );
+  }
+
+  get hasDocuments(): boolean {
+    const { documents } = this.baseline;
+    return documents !== undefined && Object.keys(documents).length > 0;
   }
 
   // Reading

@@ -4,6 +4,7 @@ import { type Expiry, type Millis, readSnapshot, type SessionId } from "@session
 import { logLine } from "../messages/log-lines.js";
 import { meshError } from "../messages/mesh-error.js";
 import type { SessionValue } from "./baseline.js";
+import { takeDocuments } from "./documents.js";
 import { showDrafts } from "./drafts.js";
 import type { SessionContext } from "./session-context.js";
 
@@ -117,6 +118,7 @@ export class ExpiryListeners {
     try {
       const { value, base } = readSnapshot(root);
       showDrafts(value, base);
+      takeDocuments(value, base);
       // A session from before `userAttribute` that was revoked stays in the table until it is read.
       if (this.#context.users?.isCutOff(name, value, createdAtMs)) return;
       await subscription.listener({ name, value, expiredAtMs });

@@ -4,7 +4,14 @@ import { errorText } from "../messages/mesh-error.js";
 import { inNumbers } from "../values/units.js";
 import { counterAt, type CounterHandle } from "./counter-handle.js";
 import { type AckResult, awaitAcks, type CommitOutcome, NO_ACKS, outcomeOf } from "./acks.js";
-import { Baseline, type Copy, type SessionValue, snapshotOf } from "./baseline.js";
+import {
+  ACCESS,
+  Baseline,
+  type Copy,
+  type SessionAccess,
+  type SessionValue,
+  snapshotOf,
+} from "./baseline.js";
 import { load, type Reading, reset, UNKNOWN } from "./read-session.js";
 import {
   changesSince,
@@ -67,6 +74,14 @@ export class SessionHandle<Value extends object = SessionValue> {
    */
   get isDestroyed(): boolean {
     return this.#baseline.isDestroyed;
+  }
+
+  static {
+    Object.defineProperty(this.prototype, ACCESS, {
+      get(this: SessionHandle): SessionAccess {
+        return { baseline: this.#baseline, hasEnded: this.isDestroyed };
+      },
+    });
   }
 
   /** The session as plain data: change it in place, or assign another object. */

@@ -34,7 +34,7 @@ const CORE_LAYERS = `
 /** The folders and files of the library, from the bottom up. */
 const LIBRARY_LAYERS = `
   messages values runtime servers transports webrtc sessions storage health settings
-  node lifecycle request adapters express-session observe command browser testing records internal index`;
+  node lifecycle request adapters yjs express-session observe command browser testing records internal index`;
 
 /** The folders of the sidecar, from the bottom up. */
 const SIDECAR_LAYERS = `

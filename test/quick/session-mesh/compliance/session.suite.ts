@@ -5,6 +5,7 @@
 import type { RequestListener } from "node:http";
 import type { Mesh } from "session-mesh";
 import type { MeshSessionOptions, Session, SessionFailure } from "session-mesh/express";
+import { sessionDoc } from "session-mesh/yjs";
 import { describe, expect, test } from "vitest";
 import {
   type AppsOptions,
@@ -47,6 +48,8 @@ const HOSTILE = JSON.parse(
   '{ "__proto__": { "admin": true }, "constructor": "\\u0000\\ud83d\\ude00", "a.b": [[], {}, null] }',
 ) as unknown;
 
+const textOf = (session: Session) => sessionDoc(session, "draft").getText();
+
 async function* pieces({ session }: Visit): AsyncGenerator<string> {
   yield "one, ";
   session.late = true;
@@ -86,6 +89,18 @@ function routesWith(gate: Gate): Routes {
       await gate.wait();
       (session.files ??= {})[query.get("file") ?? ""] = 1;
     }),
+    "/type": change(({ session }) => textOf(session).insert(0, "k")),
+    "/text": ({ session }) => ({ body: JSON.stringify([textOf(session), { ...session }]) }),
+    "/type-late": async (visit) => {
+      const text = textOf(visit.session);
+      await (visit.query.has("logout") ? visit.session.destroy() : visit.session.regenerate());
+      try {
+        text.insert(0, "late");
+        return { body: "accepted" };
+      } catch (error) {
+        return { body: String(error) };
+      }
+    },
     "/not-modified": change(login, { status: 304, body: "" }),
     "/big": change(login, { headers: { "Content-Type": "text/plain" }, body: BIG }),
     "/stream": (visit) => {
@@ -131,6 +146,27 @@ const CASES: readonly Case[] = [
       expect(answer).toMatchObject({ status: 200, text: "done" });
       expect(answer.setCookies[0]).toMatch(/^sm\.sid=s%3A.*; Path=\/; HttpOnly; SameSite=Lax$/);
       expect(await browser.json(`${b}/read`)).toEqual({ user: "ada" });
+    },
+  },
+  {
+    title: "a Yjs document starts a session, is shared, and is no attribute",
+    check: async ({ a, b, browser }) => {
+      expect((await browser.get(`${a}/text`)).setCookies).toEqual([]);
+      await browser.get(`${a}/type`);
+      await browser.get(`${b}/login`);
+      await browser.get(`${b}/type`);
+      expect(await browser.json(`${a}/text`)).toEqual(["kk", { user: "ada" }]);
+      expect(await browser.json(`${a}/read`)).toEqual({ user: "ada" });
+    },
+  },
+  {
+    title: "an edit of a Yjs document throws after regenerate and destroy",
+    check: async ({ a, browser }) => {
+      for (const query of ["", "?logout"]) {
+        await browser.get(`${a}/type`);
+        expect((await browser.get(`${a}/type-late${query}`)).text).toContain("SM_DOC_GONE");
+        expect(await browser.json(`${a}/text`)).toEqual(["", {}]);
+      }
     },
   },
   {

@@ -8,6 +8,7 @@ import { ROOT } from "../../../kit/sources.js";
 const APPS = "processes/repo/readme.test.ts";
 const PARTS = "quick/session-mesh/guides/samples.test.ts";
 const LOGIN = "quick/session-mesh/guides/login.test.ts";
+const YJS = "processes/session-mesh/express/yjs-guide.test.ts";
 
 /** For each main section, the number of its samples and the test that runs them. */
 const TESTED: Record<string, Record<string, [number, string]>> = {
@@ -18,6 +19,12 @@ const TESTED: Record<string, Record<string, [number, string]>> = {
     "When a session expires": [1, PARTS],
     "A session id in a header": [1, PARTS],
     "Poll without keeping the session alive": [1, PARTS],
+  },
+  YJS: {
+    "1. Edit on the server": [2, YJS],
+    "2. Serve the browser": [1, YJS],
+    "3. Connect the page": [1, YJS],
+    "Post an update": [1, YJS],
   },
   "EXPRESS-SESSION": {
     "Change the store": [1, PARTS],

@@ -23,6 +23,7 @@ const WANTED = [
   "prom-client@15",
   "simple-peer@9",
   "lmdb@3",
+  "yjs@13",
   "publint@0.3",
   "@noble/ciphers@2",
   "@noble/curves@2",
@@ -162,6 +163,17 @@ test(
     await run("node", ["load.mjs"], { cwd });
     // As Jest on Node 20 does, and whatever else knows no `module-sync`.
     await run("node", ["--no-experimental-require-module", "load.mjs"], { cwd });
+    for (const load of ["await import", "require"]) {
+      const job = `(async () => {
+        const [{ createMesh }, { sessionDoc }, Y] =
+          [${load}("session-mesh"), ${load}("session-mesh/yjs"), ${load}("yjs")];
+        const doc = sessionDoc((await createMesh({ log() {} })).sessions.create(), "draft");
+        console.log(doc instanceof Y.Doc);
+        process.exit();
+      })()`;
+      const { stdout, stderr } = await run("node", ["--eval", job], { cwd });
+      expect([stdout, stderr], `${load} gives a document of the app's yjs`).toEqual(["true\n", ""]);
+    }
     // Types for `req.session` are either ours or those of express-session.
     const imported = (names: readonly string[]): string =>
       names

@@ -74,6 +74,10 @@ export const REQUEST_ERRORS = {
       "With `userAttribute`, no session can have a larger `absoluteMs` than the mesh ({absoluteMs}).",
     remedy: "Set `absoluteMs` of createMesh to the longest lifetime that you need.",
   },
+  SM_TOO_MANY_WATCHERS: {
+    problem: "A node can have {countMax} watchers, and {perSessionMax} for one session.",
+    remedy: "When a socket closes, call the function that `watch` has returned.",
+  },
   SM_STORE_ID: {
     problem: "A session id must be a string of 1 to {length} characters.",
     remedy: "Correct `genid`.",
