@@ -4,7 +4,7 @@
 import type { Millis } from "@session-mesh/core";
 import { FIRST_VISIT, type Idea, VISIT_AT_MS } from "./first-visit.js";
 import type { Room } from "./room/pass.js";
-import type { Plan } from "./simulation/plan.js";
+import { forked, type Plan } from "./simulation/plan.js";
 import { planIn } from "./simulation/run-address.js";
 import { live } from "./sources/live.js";
 import type { LiveAddress } from "./sources/live-address.js";
@@ -22,6 +22,7 @@ export class Launcher {
   #player: Player | undefined;
   /** Tells a source that took a while to load whether the visitor has gone elsewhere. */
   #closeCount = 0;
+  isInLesson = false;
 
   /** `show` replaces the page's player. The lesson has none. */
   constructor(show: (player: Player | undefined) => void) {
@@ -38,6 +39,7 @@ export class Launcher {
     this.#closeCount += 1;
     this.#player?.stop();
     this.#player = undefined;
+    this.isInLesson = false;
   }
 
   open(play: Play): void {
@@ -63,6 +65,7 @@ export class Launcher {
   /** Shows the step of the lesson that the page's address names. */
   openLesson(): void {
     this.close();
+    this.isInLesson = true;
     this.#show(undefined);
   }
 
@@ -86,9 +89,7 @@ export class Launcher {
       fork: (fromMs, actions) => {
         const atMs = Math.floor(fromMs);
         const done = planIn(new URL(source.address(0) ?? "", window.location.href)).plan;
-        const before = done.actions.filter((each) => each.atMs <= fromMs);
-        const now = actions.map((action) => ({ atMs, action }));
-        this.simulate({ ...done, actions: [...before, ...now] }, atMs, {
+        this.simulate(forked(done, atMs, actions), atMs, {
           ...(told.idea && { idea: told.idea }),
           session: this.#player?.shownSession,
           forkedAtMs: atMs,

@@ -30,7 +30,11 @@ const launcher = new Launcher((player) => {
 followTheme(() => launcher.repaint());
 
 // Browsers also send this event when the visitor edits the fragment.
-window.addEventListener("popstate", openAddress);
+window.addEventListener("popstate", () => {
+  const { search, hash } = window.location;
+  // The lesson follows its own steps, so that it keeps the focus.
+  if (!(launcher.isInLesson && lessonIn(search) && hash === "")) openAddress();
+});
 openAddress();
 
 function openAddress(): void {

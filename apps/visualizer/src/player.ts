@@ -7,6 +7,7 @@ import { History, type Landmark } from "./model/history.js";
 import { type ViewModel, withNodesUnknown } from "./model/view-model.js";
 import type { DatedAction } from "./simulation/plan.js";
 import type { Batch, Action, Source } from "./sources/source.js";
+import { Values } from "./sources/values.js";
 import { planOf, type Story } from "./stories/story.js";
 import type { Theme } from "./theme.js";
 
@@ -44,8 +45,7 @@ export class Player {
   readonly madeWith: string | undefined;
   readonly linkedSession: string | undefined;
   readonly notice: string | undefined;
-  /** Why the visitor's latest change was not made. */
-  refusal: string | undefined;
+  readonly values: Values = new Values();
   /** How much of a shared run has been replayed, until its moment is reached. */
   openedShare: number | undefined;
   /** Whether no node of a live cluster answers at the moment shown. */
@@ -68,6 +68,7 @@ export class Player {
   readonly #names = new Map<string, string>();
   readonly #drawings = new Set<() => void>();
   readonly #listeners = new Set<() => void>();
+  #refusal: { readonly text: string; readonly atMs: Millis } | undefined;
   #frame = 0;
   #frameAtMs = 0;
   #toldAtMs = 0;
@@ -113,6 +114,12 @@ export class Player {
   /** Whether a moment of the past is shown, rather than the newest. */
   get isPast(): boolean {
     return !this.#history.isFollowing;
+  }
+
+  /** Why the visitor's latest change was not made. */
+  get refusal(): string | undefined {
+    const refusal = this.#refusal;
+    return refusal && refusal.atMs <= this.viewModel.nowMs ? refusal.text : undefined;
   }
 
   /** A link to the moment shown. */
@@ -198,14 +205,14 @@ export class Player {
     return this.#history.trail(count, isWanted);
   }
 
-  /** Applies an action. At a past moment, it starts a new run from there. */
+  /** Applies an action. If the run's future is already decided, it starts a new run from here. */
   act(...actions: readonly Action[]): void {
     const { nowMs } = this.viewModel;
     if (actions.length === 0 || this.openedShare !== undefined) return;
-    if (this.isPast && this.#fork) return this.#fork(nowMs, actions);
+    if ((this.isPast || this.#hasSendersActions) && this.#fork) return this.#fork(nowMs, actions);
     // The action happens in the present, and so does its result.
     if (this.isLive) this.#history.follow();
-    this.refusal = undefined;
+    this.#refusal = undefined;
     this.#actions.push(...actions.map((action) => ({ atMs: nowMs, action })));
     this.#actions.sort((a, b) => a.atMs - b.atMs);
     for (const action of actions) this.source.act(action);
@@ -288,13 +295,20 @@ export class Player {
     this.redraw();
   }
 
+  /** Whether actions of a shared link are still to come, other than those of its story. */
+  get #hasSendersActions(): boolean {
+    const isLater = ({ atMs }: DatedAction): boolean => atMs > this.viewModel.nowMs;
+    const written = this.story ? planOf(this.story).actions : [];
+    return this.#actions.filter(isLater).length > written.filter(isLater).length;
+  }
+
   #receive(batch: Batch): void {
     for (const [hash, name] of Object.entries(batch.names ?? {})) this.#names.set(hash, name);
     this.#history.receive(batch);
     // No batch follows that would bring the text up to date.
     if (batch.isLast) this.tellSoon();
     this.live = batch.live;
-    this.refusal = batch.refusal ?? this.refusal;
+    if (batch.refusal) this.#refusal = { text: batch.refusal, atMs: batch.nowMs };
     this.openedShare = batch.openedShare;
     if (batch.showFromMs !== undefined) this.#history.seek(batch.showFromMs);
     this.redraw();

@@ -89,7 +89,7 @@ test(
       const killedAtMs = performance.now();
       killed.process.kill("SIGKILL");
       const isSeen = (fact: Fact): boolean =>
-        fact.type === "node-crashed" && fact.node === killed.node;
+        fact.type === "node-unread" && fact.node === killed.node;
       await until(`${killed.node} is seen to be gone`, () => facts.some(isSeen));
       expect(performance.now() - killedAtMs).toBeLessThan(2_000);
     }

@@ -5,7 +5,15 @@ import type { TraceEvent } from "@session-mesh/sim";
 export type Fact = { readonly atMs: Millis } & StreamEvent;
 
 /** A fact without its time. */
-export type StreamEvent = TraceEvent | Forgetting | Unlisted | Loading | Compared | DeployWait;
+export type StreamEvent =
+  | TraceEvent
+  | Forgetting
+  | Unread
+  | Unlisted
+  | Loading
+  | Compared
+  | FoundCopies
+  | DeployWait;
 
 /** A node has compared some sessions with its peers. Those not in `peers` did not answer. */
 export interface Compared {
@@ -22,10 +30,25 @@ export interface Compared {
   }[];
 }
 
+/** A search has found a session. A missing copy counts as `destroyed`, as in a comparison. */
+export interface FoundCopies {
+  readonly type: "copies-found";
+  readonly id: string;
+  readonly copies: readonly (readonly [node: string, copy: string])[];
+}
+
+/** A node does not answer the page. Only its peers can tell whether it runs. */
+interface Unread {
+  readonly type: "node-unread";
+  readonly node: string;
+}
+
 /** A node holds too many sessions to list them, so the page learns only of those that change. */
 interface Unlisted {
   readonly type: "node-unlisted";
   readonly node: string;
+  /** How many it holds now. Over WebRTC, the page cannot ask. */
+  readonly sessionCount?: number;
 }
 
 /** A live node's status says whether it is still fetching the sessions. */

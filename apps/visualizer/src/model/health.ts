@@ -12,6 +12,11 @@ export interface NodeStatus extends ReplicaStatus {
   readonly report?: Report | undefined;
 }
 
+/** How many sessions a node holds. Its report leaves out those that have ended. */
+export function sessionCountOf({ report, sessions }: NodeStatus): number {
+  return report?.sessions ?? sessions.hot + sessions.cold;
+}
+
 /** An entry of a node's list of problems. */
 export interface Problem {
   readonly id: string;

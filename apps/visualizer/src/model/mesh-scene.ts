@@ -24,6 +24,9 @@ interface NodeRecord extends NodeViewModel {
   writers: readonly number[];
   version: string;
   known: NodeViewModel["known"];
+  sessionCount?: number | undefined;
+  isSilent?: boolean;
+  hasLeft?: boolean;
   isAsked?: boolean;
   isLoading?: boolean;
   deployWaitsFor?: readonly string[] | undefined;
@@ -63,11 +66,17 @@ export class MeshScene {
         this.#node(fact.node).startedAtMs = fact.atMs;
         return this.#start(fact.node, fact.as, fact.version);
       case "node-crashed":
+        this.#end(fact.node);
+        this.#node(fact.node).hasLeft = false;
+        return;
       case "node-ended":
         return this.#end(fact.node);
+      case "node-unread":
+        return this.#lose(fact.node);
       case "node-forgotten":
         return this.#forget(fact.node);
       case "node-unlisted":
+        this.#node(fact.node).sessionCount = fact.sessionCount;
         return this.#know(fact.node, "changed");
       case "copies-compared":
         return this.#answered(fact.peers);
@@ -171,7 +180,8 @@ export class MeshScene {
         return this.#load(name, event.type === "join-started");
       case "link-opened":
       case "link-closed":
-        return this.#count(name, this.nameOf(event.peer), event.type === "link-opened" ? 1 : -1);
+        this.#count(name, this.nameOf(event.peer), event.type === "link-opened" ? 1 : -1);
+        return this.#judge(this.nameOf(event.peer));
       case "refuted":
         node.incarnation = Math.max(node.incarnation, event.incarnation);
         return;
@@ -201,10 +211,36 @@ export class MeshScene {
     if (member.id !== event.member) return;
     member.seenBy.set(by, event.to);
     member.incarnation = Math.max(member.incarnation, event.incarnation);
-    if (member.known !== "none") return;
-    const states = [...member.seenBy.values()];
-    const isThere = states.some((state) => state === "alive" || state === "suspect");
-    this.#turn(member.name, isThere ? (event.draining ? "draining" : "running") : "down");
+    this.#judge(member.name, event.draining);
+  }
+
+  /** A node that the page does not read is up while a peer has a link to it and sees it alive. */
+  #judge(name: string, isDraining?: boolean): void {
+    const node = this.nodes.get(name);
+    if (node?.known !== "none") return;
+    const views = [...node.seenBy];
+    const isUp = views.some(([by, seen]) => seen === "alive" && this.#link(by, name).isOpen);
+    const upState = (isDraining ?? node.state === "draining") ? "draining" : "running";
+    this.#turn(name, isUp ? upState : "down");
+    const end = views.find(([, seen]) => seen === "left" || seen === "down")?.[1];
+    if (!isUp && end) node.hasLeft = end === "left";
+  }
+
+  /** Drops all that a node has said itself. What its peers say of it stays. */
+  #lose(name: string): void {
+    const node = this.#node(name);
+    this.#forgetViewsOf(name);
+    for (const link of this.links.filter(({ a, b }) => a === name || b === name)) {
+      // The peers of a node that has said goodbye are about to close their ends.
+      if (node.hasLeft) link.opened.fill(0);
+      link.isOpen = link.opened[0] + link.opened[1] > 0;
+    }
+    node.isSilent = true;
+    node.isAsked = false;
+    node.isLoading = false;
+    this.#know(name, "none");
+    // Other nodes may have been known only through this one.
+    for (const each of this.nodes.keys()) this.#judge(each);
   }
 
   #start(name: string, id: string, version: string | undefined): void {
@@ -214,8 +250,10 @@ export class MeshScene {
     this.#know(name, "all");
     node.id = id;
     node.isLoading = false;
+    node.isSilent = false;
     node.version = version ?? node.version;
     this.#turn(name, "running");
+    this.#countUp();
   }
 
   #end(name: string): void {
@@ -235,12 +273,15 @@ export class MeshScene {
   #turn(name: string, state: NodeViewModel["state"]): void {
     const node = this.#node(name);
     if (node.state === state) return;
+    node.hasLeft = node.state === "draining" && state === "down";
     node.state = state;
     this.#countUp();
   }
 
   #know(name: string, known: NodeViewModel["known"]): void {
-    this.#node(name).known = known;
+    const node = this.#node(name);
+    if (node.known === known) return;
+    node.known = known;
     this.#countUp();
   }
 

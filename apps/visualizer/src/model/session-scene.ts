@@ -5,7 +5,7 @@
  * changes after it.
  */
 import type { EventBody, Millis } from "@session-mesh/core";
-import type { Compared } from "./fact.js";
+import type { Compared, FoundCopies } from "./fact.js";
 import {
   type Copy,
   fingerhashOf,
@@ -37,6 +37,7 @@ interface SessionRecord extends SessionViewModel {
   /** After an expiry on one node, the others will follow. */
   end?: SessionViewModel["end"];
   isRecreated?: boolean;
+  agreed?: NonNullable<SessionViewModel["agreed"]>;
   /** The checkpoint after which this copy of the record was made. */
   readonly epoch: object;
 }
@@ -134,6 +135,23 @@ export class SessionScene {
       record.unequal = unequal;
       this.#compare(id, atMs);
     }
+  }
+
+  /** Takes the copies that the page has not heard of. A node's own events are newer. */
+  found({ atMs, id, copies }: FoundCopies & { readonly atMs: Millis }): void {
+    const record = this.#own(id) ?? this.#begin(id, atMs);
+    if (record.end === "expiry") return;
+    for (const [name, copy] of copies) {
+      const isRead = this.#up.some((node) => node.name === name && node.known !== "none");
+      if (isRead && !record.copies.has(name)) record.copies.set(name, copy);
+    }
+    this.#compare(id, atMs);
+  }
+
+  /** The sessions that differ now. Later changes leave the result as it is. */
+  divergedNow(): ReadonlyMap<string, SessionViewModel> {
+    this.#epoch = {};
+    return new Map([...this.#records].filter(([, { isDiverged }]) => isDiverged));
   }
 
   /** Applies a node's event, if it concerns sessions. */
@@ -261,11 +279,20 @@ export class SessionScene {
     const record = this.#records.get(id);
     if (!record) return;
     const isDiverged = record.end !== "expiry" && differ(record, this.#up);
+    if (!isDiverged) this.#noteAgreement(record, atMs);
     if (isDiverged === record.isDiverged) return;
     if (isDiverged) this.#diverged.set(id, atMs);
     else this.#diverged.delete(id);
     const own = this.#own(id);
     if (own) own.isDiverged = isDiverged;
+  }
+
+  #noteAgreement({ id, copies, agreed }: SessionRecord, atMs: Millis): void {
+    const holder = this.#up.find((node) => !isInTransit(node) && isLive(copies.get(node.name)));
+    const copy = holder && copies.get(holder.name);
+    if (copy === undefined || copy === agreed?.copy) return;
+    const own = this.#own(id);
+    if (own) own.agreed = { copy, atMs };
   }
 }
 

@@ -16,6 +16,12 @@ export interface NodeViewModel {
   readonly writers: readonly number[];
   /** Which of its sessions the page knows. Of a node that only its peers report on: none. */
   readonly known: "all" | "changed" | "none";
+  /** How many sessions it holds, if it does not list them. */
+  readonly sessionCount?: number | undefined;
+  /** The page has tried to read it, and has got no answer. */
+  readonly isSilent?: boolean;
+  /** It is down after an orderly shutdown. */
+  readonly hasLeft?: boolean;
   /** The page cannot read it, but it answered when a peer last asked for its copies. */
   readonly isAsked?: boolean;
   /** It has started, and is still fetching the sessions. */
@@ -34,11 +40,12 @@ export function isInTransit({ state, isLoading }: NodeViewModel): boolean {
 }
 
 /** Whether a member may hold copies of which the page hears nothing, as behind a cut. */
-export function isUnheard({ known, isAsked, isUnknown, state, seenBy }: NodeViewModel): boolean {
+export function isUnheard(node: NodeViewModel): boolean {
+  const { known, isAsked, isUnknown, state, seenBy, hasLeft } = node;
   if (isUnknown) return true;
   if (known !== "none") return false;
   if (state !== "down") return !isAsked;
-  return [...seenBy.values()].includes("down");
+  return !hasLeft && [...seenBy.values()].some((seen) => seen !== "gone");
 }
 
 /** The link between two nodes; `a` sorts before `b`. */
@@ -115,6 +122,8 @@ export interface SessionViewModel {
   readonly end?: "logout" | "expiry" | undefined;
   /** A request has created it anew after its last copy was gone. */
   readonly isRecreated?: boolean;
+  /** The last copy that all running nodes had, and since when. */
+  readonly agreed?: { readonly copy: string; readonly atMs: Millis };
   /** The latest, oldest first. */
   readonly writes: readonly WriteViewModel[];
   readonly merges: readonly MergeViewModel[];
@@ -152,6 +161,14 @@ export interface Series {
   readonly lagP99Ms: readonly (number | null)[];
 }
 
+/** The sides of a partition, and the sessions that differ between them. */
+export interface Partition {
+  readonly sides: readonly (readonly string[])[];
+  readonly sessions: ReadonlyMap<string, SessionViewModel>;
+  /** When it ended. The sessions are those of that moment. */
+  readonly untilMs?: Millis;
+}
+
 export interface ViewModel {
   readonly nowMs: Millis;
   readonly nodes: ReadonlyMap<string, NodeViewModel>;
@@ -162,6 +179,8 @@ export interface ViewModel {
   readonly divergedSinceMs?: Millis | undefined;
   /** The latest time during which some link was cut. It has no end while one is. */
   readonly outage?: { readonly fromMs: Millis; readonly untilMs?: Millis } | undefined;
+  /** The current partition, or else the latest. */
+  readonly partition?: Partition | undefined;
   readonly marks: readonly Mark[];
   readonly series: Series;
   /** The promise that was broken, if one was. */

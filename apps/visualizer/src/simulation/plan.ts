@@ -25,6 +25,12 @@ export interface Plan {
   readonly actions: readonly DatedAction[];
 }
 
+/** The run that begins when the visitor acts at a moment. What was planned for later is dropped. */
+export function forked(plan: Plan, atMs: Millis, actions: readonly Action[]): Plan {
+  const before = plan.actions.filter((each) => each.atMs <= atMs);
+  return { ...plan, actions: [...before, ...actions.map((action) => ({ atMs, action }))] };
+}
+
 /** The time that starting nodes need to link. A visitor's run begins no earlier. */
 export const JOINED_MS: Millis = 2_000;
 

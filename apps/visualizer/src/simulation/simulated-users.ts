@@ -92,7 +92,8 @@ export class SimulatedUsers {
     const run = this.#balanced();
     if (run && this.#random.chance(LEAVING_RATE)) {
       this.#port.requests.logOut(run, session);
-      return this.#think(() => this.#arrive());
+      // The next user comes at once, because one session less would look like a loss.
+      return this.#arrive();
     }
     if (run) this.#shop(run, session);
     return this.#think(() => this.#goOn(session));

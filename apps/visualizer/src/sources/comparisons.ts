@@ -32,7 +32,7 @@ export class Comparisons {
   /** Counts the changes in who answers, after which each result is news again. */
   #epoch = 0;
   #answering = "";
-  readonly #urgent = new Set<string>();
+  #urgent = new Set<string>();
   #isAsking = false;
 
   hear(event: EventBody): void {
@@ -40,6 +40,17 @@ export class Comparisons {
     if (this.#all.size >= SESSIONS_MAX && !this.#all.has(event.session)) return;
     this.#all.set(event.session, "");
     this.#urgent.add(event.session);
+  }
+
+  /** Puts the sessions of a search before all others. */
+  prefer(ids: readonly string[]): void {
+    for (const id of ids) this.#all.delete(id);
+    this.#urgent = new Set([...ids, ...this.#urgent]);
+  }
+
+  /** Makes each result news again, after the page has dropped the copies of a node. */
+  repeat(): void {
+    this.#epoch += 1;
   }
 
   /** Undefined if it does not ask. If the node does not answer, no peer has. */

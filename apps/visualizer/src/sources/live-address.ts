@@ -24,7 +24,8 @@ export interface LiveAddress {
 /** Parses the page's URL. Returns undefined if it names no live cluster. */
 export function liveAddress({ href }: { readonly href: string }): LiveAddress | undefined {
   const page = new URL(href);
-  const said = new URLSearchParams(page.hash.slice(1));
+  // URLSearchParams would read a token's `+` as a space.
+  const said = new URLSearchParams(page.hash.slice(1).replaceAll("+", "%2B"));
   const observed = said.get("observe") ?? "";
   if (URL.canParse(observed)) {
     const via = { url: observed, ice: said.getAll("ice") };

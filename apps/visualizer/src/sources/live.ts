@@ -20,7 +20,7 @@ import type { Mark } from "../model/view-model.js";
 import { Comparisons } from "./comparisons.js";
 import { ask, type Access, readEvents } from "./event-stream.js";
 import { adminAt, type LiveAddress } from "./live-address.js";
-import { type Found, lookUp, type Query } from "./lookup.js";
+import { copiesIn, type Found, lookUp, type Query } from "./lookup.js";
 import { observedAt } from "./observed-node.js";
 import { PushedBytes } from "./pushed-bytes.js";
 import type { Batch, CopyLook, Action, Source } from "./source.js";
@@ -65,6 +65,12 @@ class Live implements Source {
   readonly #deploys = new DeployLog();
   /** The nodes that the demo's supervisor has told to stop, until they have exited. */
   readonly #stopping = new Set<string>();
+  /** The nodes that the demo's supervisor has paused. They cannot answer, and cannot change. */
+  readonly #paused = new Set<string>();
+  /** The admin servers that have not answered yet, and the members that are said to have them. */
+  readonly #expected = new Map<string, string>();
+  /** The nodes that are reported as not answering, until they answer. */
+  readonly #unread = new Set<string>();
   /** The addresses in the page's own address at which a node has answered. */
   readonly #answered = new Set<string>();
   #health = healthOf([], 0);
@@ -114,10 +120,17 @@ class Live implements Source {
     return Promise.all(reached.map((node) => this.#lookAt(node, session)));
   }
 
-  search(query: Query): Promise<Found> {
+  async search(query: Query): Promise<Found> {
     const reached = this.#address.via ? [] : [...this.#nodes.values()];
     const admins = reached.flatMap(({ admin, status }) => (status ? admin : []));
-    return lookUp(admins, query, this.#access);
+    const found = await lookUp(admins, query, this.#access);
+    if ("error" in found) return found;
+    // In a large cluster, the page has not heard of a session that has not changed.
+    const sessions = copiesIn(found);
+    for (const session of sessions) this.#emit(session);
+    this.#comparisons.prefer(sessions.map(({ id }) => id));
+    await this.#compare();
+    return found;
   }
 
   readonly address = (): undefined => undefined;
@@ -127,8 +140,9 @@ class Live implements Source {
     this.#end.abort();
   }
 
-  #follow(admin: string): void {
+  #follow(admin: string, member?: string): void {
     if (this.#nodes.has(admin)) return;
+    if (member !== undefined) this.#expected.set(admin, member);
     const node = new WatchedNode(admin, {
       emit: (streamEvent) => this.#emit(streamEvent),
       met: (met, status) => this.#met(met, status),
@@ -140,11 +154,13 @@ class Live implements Source {
       // Keep the second address of a followed process, so that it is not tried again.
       const isDouble = this.#isFollowed(node.writer, node);
       if (!isDouble) this.#nodes.delete(admin);
+      this.#expected.delete(admin);
     });
   }
 
   #met(node: WatchedNode, { writer, members }: NodeStatus): boolean {
     if (this.#address.admins.includes(node.admin)) this.#answered.add(node.admin);
+    this.#expected.delete(node.admin);
     if (this.#isFollowed(writer, node)) return false;
     this.#followAll(members);
     void this.#askMembers();
@@ -160,23 +176,39 @@ class Live implements Source {
     for (const { node, adminUrl, state } of members) {
       // A member that seems down may run on the other side of a cut.
       const isThere = state !== "left" && state !== "gone";
-      if (isThere && this.#address.via) this.#follow(observedAt(node));
+      if (isThere && this.#address.via) this.#follow(observedAt(node), node);
       else if (isThere && adminUrl !== undefined && URL.canParse(adminUrl)) {
-        this.#follow(adminAt(adminUrl));
+        this.#follow(adminAt(adminUrl), node);
       }
     }
   }
 
   #emit(streamEvent: StreamEvent): void {
     if (streamEvent.type === "event") this.#look(streamEvent.node, streamEvent.event);
+    else this.#note(streamEvent);
     this.#waiting.push({ atMs: Date.now(), ...streamEvent });
     if (this.#waiting.length >= WAITING_MAX) this.#flush();
+  }
+
+  #note(streamEvent: StreamEvent): void {
+    switch (streamEvent.type) {
+      case "node-started":
+        return void this.#unread.delete(streamEvent.node);
+      case "node-unread":
+        this.#unread.add(streamEvent.node);
+        this.#paused.delete(streamEvent.node);
+        return this.#comparisons.repeat();
+      case "node-paused":
+        return void this.#paused.add(streamEvent.node);
+      case "node-resumed":
+        return void this.#paused.delete(streamEvent.node);
+    }
   }
 
   #look(node: string, event: EventBody): void {
     this.#comparisons.hear(event);
     if (event.type === "link-opened") {
-      if (this.#address.via) this.#follow(observedAt(event.peer));
+      if (this.#address.via) this.#follow(observedAt(event.peer), event.peer);
       else void this.#askMembers();
     }
     const frame = this.#pushed.frameOf(node, event);
@@ -198,7 +230,10 @@ class Live implements Source {
     void this.#askVerdict();
     void this.#compare();
     for (const node of this.#nodes.values()) {
-      void node.refresh(this.#access).then(() => this.#followAll(node.status?.members ?? []));
+      void node.refresh(this.#access).then(() => {
+        this.#followAll(node.status?.members ?? []);
+        if (!this.#paused.has(node.status?.node ?? "")) node.dropIfSilent();
+      });
     }
   }
 
@@ -233,6 +268,7 @@ class Live implements Source {
       // No node will report it, so it would be drawn as it was last seen.
       if (isNews) this.#emit({ type: "node-ended", node });
     }
+    this.#reportUnanswered();
     const verdict = this.#verdict();
     const marks = this.#incidents.update(
       this.#health,
@@ -250,6 +286,17 @@ class Live implements Source {
         this.#emit({ type, from, to });
         this.#emit({ type, from: to, to: from });
       }
+    }
+  }
+
+  /** A member that the page reads under another address, as through a tunnel, does answer. */
+  #reportUnanswered(): void {
+    for (const [admin, node] of this.#expected) {
+      if (!this.#nodes.get(admin)?.observation.failure) continue;
+      this.#expected.delete(admin);
+      const isRead = [...this.#nodes.values()].some(({ status }) => status?.node === node);
+      if (isRead || this.#unread.has(node) || this.#paused.has(node)) continue;
+      this.#emit({ type: "node-unread", node });
     }
   }
 

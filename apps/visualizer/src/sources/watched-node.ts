@@ -3,11 +3,17 @@
  *
  *   status     it runs, with these members and sessions; replaces all earlier state
  *   events     as they happen
- *   the end    tried again at once; without an answer, the process is taken to be gone
+ *   the end    tried again at once; without an answer, only its peers can tell of it
  */
 import type { EventBody, Millis } from "@session-mesh/core";
 import type { StreamEvent } from "../model/fact.js";
-import type { NodeStatus, PeerView, Report, Observation } from "../model/health.js";
+import {
+  type NodeStatus,
+  type Observation,
+  type PeerView,
+  type Report,
+  sessionCountOf,
+} from "../model/health.js";
 import { ask, type Access, Refused, type ServerSentEvent } from "./event-stream.js";
 import { readNode, type Via } from "./observed-node.js";
 
@@ -49,6 +55,7 @@ export class WatchedNode {
   #isDouble = false;
   #isUp = false;
   #isLeaving = false;
+  #stream: AbortController | undefined;
 
   constructor(admin: string, listener: NodeListener) {
     this.admin = admin;
@@ -108,15 +115,20 @@ export class WatchedNode {
       }
     };
     for (;;) {
-      const problem = await readNode(this.admin, { token, via, signal }, receive).catch(
-        (error: unknown) => error,
-      );
+      this.#stream = new AbortController();
+      const access = { token, via, signal: AbortSignal.any([signal, this.#stream.signal]) };
+      const problem = await readNode(this.admin, access, receive).catch((error: unknown) => error);
       if (signal.aborted) return;
       if (problem !== undefined) this.#lost(problem);
       if (performance.now() - heardAtMs > GIVEN_UP_MS && this.#listener.canGiveUp()) return;
       await new Promise((resolve) => setTimeout(resolve, waitMs));
       waitMs = Math.min(waitMs * 2, RETRY_MS.max);
     }
+  }
+
+  /** Ends a stream that is open, although the node answers no request. */
+  dropIfSilent(): void {
+    if (this.#isUp && this.#failure) this.#stream?.abort(new Error(this.#failure.text));
   }
 
   /** Asks for current figures. This also finds a frozen node, whose stream stays open. */
@@ -134,6 +146,10 @@ export class WatchedNode {
       const isCurrent = this.status === before && peerEventCount === this.#peerEventCount;
       if (!isCurrent) return;
       this.#take({ ...before, ...fresh, report });
+      if (!before.held) {
+        const sessionCount = sessionCountOf({ ...fresh, report });
+        this.#listener.emit({ type: "node-unlisted", node: before.node, sessionCount });
+      }
       // A node that had no peer to fetch from emits no event when it is ready.
       if (isLoading(before) && !isLoading(fresh)) {
         this.#listener.emit({ type: "node-loading", node: before.node, isLoading: false });
@@ -173,13 +189,7 @@ export class WatchedNode {
 
   #lost(error: unknown): void {
     const node = this.#status?.node;
-    if (this.#isUp && node !== undefined) {
-      this.#listener.emit(
-        this.#isLeaving
-          ? { type: "node-ended", node }
-          : { type: "node-crashed", node, silent: false },
-      );
-    }
+    if (this.#isUp && node !== undefined) this.#listener.emit({ type: "node-unread", node });
     this.#isUp = false;
     this.#fail(error);
   }

@@ -4,9 +4,7 @@ import { unescape } from "node:querystring";
 import { isSessionId, type SessionId } from "@session-mesh/core";
 import { errorMessage } from "../messages/errors.js";
 import { ID_LENGTH_MIN, withoutRouting } from "../values/routed-cookies.js";
-
-/** How many cookies of one header are tried. Up to 28 of them are version cookies. */
-const COOKIES_MAX = 64;
+import { COOKIES_MAX } from "./sessions/lookup.js";
 
 /** One of our ids, or of Tomcat's, between any other characters. */
 const EMBEDDED_ID = /(?<![\w-])(?:[\w-]{48}|[\dA-F]{32})(?![\w-])/g;

@@ -1,10 +1,13 @@
 /** Why a session of a Node app has ended, and who is logged in. */
+import type { SessionId } from "@session-mesh/core";
 import express, { type Express } from "express";
 import session from "express-session";
 import { Passport } from "passport";
 import { createMemoryStorage, type Mesh } from "session-mesh";
 import { MeshStore } from "session-mesh/express-session";
 import { beforeEach, expect, test } from "vitest";
+import { answerOf } from "../../../../packages/session-mesh/src/health/sessions/answer.js";
+import { textOf } from "../../../../packages/session-mesh/src/health/sessions/answer-text.js";
 import { dataOf, SECRET, startApps, startCluster, stopDate, stored } from "../../../kit/index.js";
 import { answerFor } from "../../../kit/nodes/answers.js";
 
@@ -102,7 +105,26 @@ test("in a partition, the answer is incomplete, and a postdated logout gets no f
     expect(await answerFor(a.mesh, unseen)).toMatchObject({ reason: "unknown", ...cutOff });
   await cluster.heal();
   await cluster.clock.advance(15 * MINUTE);
-  expect((await answerFor(b.mesh, cookie)).text).toMatch(/ago\), or earlier if a node was away/);
+  expect((await answerFor(b.mesh, cookie)).text).toMatch(
+    /ago\), or earlier if the nodes were not in sync/,
+  );
+});
+
+test("a postdated logout blames no node, and is not dated before the cluster's start", async () => {
+  const { cluster, a, b } = await startAdapters();
+  const cookie = await visit(a.origin, "/visit");
+  await cluster.cut(b.mesh);
+  await cluster.clock.advance(20_000);
+  await visit(a.origin, "/logout", cookie);
+  await cluster.heal();
+  await cluster.clock.advance(5_000);
+  // A search by name knows no time of the id, like one for an id that the cluster has not signed.
+  const name = (await answerFor(a.mesh, cookie)).fates[0]!.name as SessionId;
+  const query = { user: undefined, cookie: "", name, isEverywhere: true };
+  const lookup = await a.mesh.inspector.lookup(query, false);
+  const answer = answerOf(lookup);
+  expect(answer.fates[0]?.earliestEndMs).toBe(lookup.background?.beganAtMs);
+  expect(textOf(answer, lookup).join()).toMatch(/and now\. The exact time is not stored\./);
 });
 
 test.each([

@@ -106,6 +106,39 @@ describe.skipIf(!hasChromium)("a visitor who interferes", { timeout: TIMEOUT_MS 
     await textOf(".sentence").toMatch(/^This run is now your own\./);
   });
 
+  test("seeks to just after a cut, and sees the writes of that moment", async () => {
+    const writes = "5000push~n1~ada~cart~tea;6000push~n2~ada~cart~bread;7000heal";
+    await open(`?idea=cut&details#at=9000&actions=${BEGIN};${CUT};${writes}`);
+    await page.getByRole("slider", { name: "Moment" }).fill("8900");
+    await textOf(".side-writes").toMatch(/^n1: cart \+ tea\s+n2: cart \+ bread$/);
+    await page.getByRole("slider", { name: "Moment" }).fill("4100");
+    await textOf(".sentence").toContain("n1 and n2 are cut off");
+    expect(await page.locator(".side-writes").innerText()).toBe("");
+    await page.getByRole("slider", { name: "Moment" }).fill("5500");
+    await textOf(".side-writes").toBe("n1: cart + tea");
+  });
+
+  test("acts in a run that was shared from an earlier moment, and gets no later actions", async () => {
+    await open(`?idea=crash&details#at=3000&actions=${BEGIN};600000kill~n4`);
+    await page.getByRole("button", { name: "Next request" }).click();
+    await textOf(".sentence").toMatch(/^This run is now your own\./);
+    await page.getByRole("button", { name: "Share" }).click();
+    await expect.poll(() => page.url(), SOON).toContain("page");
+    expect(page.url()).not.toContain("kill");
+  });
+
+  test("sees all of a node's menu on a phone", async () => {
+    await open("?idea=cut", 390);
+    await page.getByRole("button", { name: "n1, " }).click();
+    const hidden = await page.evaluate(`[...document.querySelectorAll(".menu button")]
+      .filter((button) => {
+        const { x, y, width, height } = button.getBoundingClientRect();
+        return document.elementFromPoint(x + width / 2, y + height - 2) !== button;
+      })
+      .map(({ textContent }) => textContent)`);
+    expect(hidden).toEqual([]);
+  });
+
   test.each([
     "#at=99999999999999",
     "#at=5000&actions=3000users~1000000000",

@@ -130,6 +130,20 @@ describe.skipIf(!hasChromium)("the lesson", { timeout: TIMEOUT_MS }, () => {
     await page.getByText("n2 ignores Rome and keeps Oslo").waitFor();
   });
 
+  test("the browser's Back keeps the focus and the exercise's moves", async () => {
+    const page = await open(
+      `?lesson=${STEPS[STEPS.findIndex(({ id }) => id === "break") - 1]?.id}`,
+    );
+    await page.getByRole("button", { name: "Next" }).click();
+    const letter = page.getByRole("group", { name: "From n1 to n2" });
+    await letter.getByRole("button", { name: "Deliver" }).press("Enter");
+    await page.goBack();
+    await letter.waitFor({ state: "detached" });
+    expect(await page.evaluate("document.activeElement.textContent")).toBe("Next");
+    await page.keyboard.press("Enter");
+    await page.getByText("n2 ignores Rome and keeps Oslo").waitFor();
+  });
+
   test.each([
     ["tomcat", ":target", "A collection that merges"],
     ["code", ":target", "P6. Any node can read and write alone"],

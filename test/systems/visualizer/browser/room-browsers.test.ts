@@ -1,18 +1,20 @@
 /** Several browsers and a Node process share a room through a relay node. */
+import { fileURLToPath } from "node:url";
 import { sessionIdOf } from "@session-mesh/sim";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
 import { startAdmin } from "../../../kit/nodes/admin-reader.js";
 import { enterRoom } from "../../../kit/transports/room-visitor.js";
-import { startNode } from "../../../kit/index.js";
+import { startNode, whenOver } from "../../../kit/index.js";
 import { retryIfBusy } from "../../../kit/runner/retry.js";
-import { hasChromium } from "./chromium.js";
+import { hasChromium, launchChromium } from "./chromium.js";
 import { DRAWN_SELDOM } from "./room-tab.js";
 import { startVisit } from "./visit.js";
 
 /** For a machine that is busy with other tests. */
 const TIMEOUT_MS = 400_000;
 const ROOM = { name: "tea", key: "a-key-that-nobody-may-see" };
+const PAGE = fileURLToPath(new URL("../../../../apps/visualizer/dist", import.meta.url));
 const SESSION = sessionIdOf("ada");
 
 const OPTIONS = { timeout: TIMEOUT_MS, ...retryIfBusy("WebRTC gives up on a slow connection") };
@@ -74,6 +76,30 @@ describe.skipIf(!hasChromium)("a room of several browsers", OPTIONS, () => {
     const traffic = [...captured, ...sent.flat()].join("\n");
     for (const secret of ["written-", ROOM.key]) expect(traffic).not.toContain(secret);
     expect(mesh.status().sessions).toMatchObject({ hot: 0, cold: 0, tombstones: 0 });
+  });
+
+  test("a second browser joins by the address that `#via` shows on a node's own page", async () => {
+    const { origin } = await startAdmin(await startNode(), { rooms: true, visualizer: PAGE });
+    const open = async (address: string): Promise<Page> => {
+      const browser = await launchChromium();
+      whenOver(() => browser.close());
+      const page = await browser.newPage();
+      await page.addInitScript({ content: DRAWN_SELDOM });
+      page.setDefaultTimeout(TIMEOUT_MS / 3);
+      await page.goto(address);
+      await page
+        .getByLabel(/^city on/)
+        .first()
+        .waitFor();
+      return page;
+    };
+    const here = await open(`${origin}/visualizer/?room=tea#via`);
+    const there = await open(here.url());
+    for (const page of [here, there]) await page.getByText("2 nodes", { exact: true }).waitFor();
+    const cityOn = (page: Page) => page.getByLabel(/^city on/).first();
+    await cityOn(there).fill("Lima");
+    await cityOn(there).press("Enter");
+    await expect.poll(() => cityOn(here).inputValue(), { timeout: TIMEOUT_MS / 3 }).toBe("Lima");
   });
 });
 

@@ -1,6 +1,11 @@
 /** The lesson "Why the copies agree": one step at a time, each with its own address. */
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { addressOfLesson, LESSON_TITLE, lessonIn } from "../../lesson/address.js";
+import {
+  addressOfLesson,
+  LESSON_TITLE,
+  type LessonAddress,
+  lessonIn,
+} from "../../lesson/address.js";
 import type { Link } from "../../lesson/slide.js";
 import { type LessonStep, STEPS } from "../../lesson/steps.js";
 import { manualPage } from "../../manual.js";
@@ -11,6 +16,9 @@ import { Figure } from "./figure.js";
 
 const CHAPTERS = [...new Set(STEPS.map(({ chapter }) => chapter))];
 
+/** The latest moves of each step. An entry of the browser's history may have older ones. */
+const movesByStep = new Map<string, string>();
+
 /** `leave` opens the scene in which the visitor causes a partition. */
 export function LessonPage({ leave }: { readonly leave: () => void }): preact.JSX.Element {
   const [address, setAddress] = useState(() => lessonIn(window.location.search));
@@ -20,16 +28,18 @@ export function LessonPage({ leave }: { readonly leave: () => void }): preact.JS
   );
   const step = STEPS[at] as LessonStep;
   const { says, figure, links } = useMemo(() => step.slide(address?.moves ?? ""), [address]);
-  const movesByStep = useRef(new Map<string, string>()).current;
   const forward = useRef<HTMLButtonElement>(null);
-  const go = (id: string | undefined): void => {
-    if (id === undefined || id === step.id) return;
-    movesByStep.set(step.id, address?.moves ?? "");
-    const next = { step: id, moves: movesByStep.get(id) ?? "" };
-    window.history.pushState(null, "", addressOfLesson(next));
-    setAddress(next);
+  movesByStep.set(step.id, address?.moves ?? "");
+  const show = (next: LessonAddress): void => {
     // The picture and the links are about to be replaced, and the focus would be lost with them.
     if (document.activeElement?.closest(".stage, .caption")) forward.current?.focus();
+    setAddress(next);
+  };
+  const go = (id: string | undefined): void => {
+    if (id === undefined || id === step.id) return;
+    const next = { step: id, moves: movesByStep.get(id) ?? "" };
+    window.history.pushState(null, "", addressOfLesson(next));
+    show(next);
     window.scrollTo(0, 0);
   };
   const setMoves = (moves: readonly string[]): void => {
@@ -37,6 +47,7 @@ export function LessonPage({ leave }: { readonly leave: () => void }): preact.JS
     window.history.replaceState(null, "", addressOfLesson(next));
     setAddress(next);
   };
+  useHistory(show);
   const [previous, next] = [STEPS[at - 1]?.id, STEPS[at + 1]?.id];
   useArrowKeys({ ArrowLeft: () => go(previous), ArrowRight: () => go(next) });
   useTitle(`${LESSON_TITLE}, step ${at + 1}: a lesson on CRDTs`);
@@ -112,6 +123,21 @@ function Progress({ at, go }: { readonly at: number; readonly go: (step: string)
       })}
     </nav>
   );
+}
+
+/** Follows the browser's Back and Forward within the lesson. */
+function useHistory(show: (address: LessonAddress) => void): void {
+  useLayoutEffect(() => {
+    const listen = (): void => {
+      const address = lessonIn(window.location.search);
+      if (!address) return;
+      const next = { ...address, moves: movesByStep.get(address.step) ?? address.moves };
+      window.history.replaceState(null, "", addressOfLesson(next));
+      show(next);
+    };
+    window.addEventListener("popstate", listen);
+    return () => window.removeEventListener("popstate", listen);
+  });
 }
 
 function useArrowKeys(keys: Readonly<Record<string, () => void>>): void {

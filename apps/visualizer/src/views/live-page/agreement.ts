@@ -9,21 +9,24 @@ import {
   type NodeViewModel,
   type ViewModel,
 } from "../../model/view-model.js";
-import { sidesOf } from "../parts/chapter.js";
+import { sidesOf } from "../../model/sides.js";
 import type { LiveAnswer } from "./live-sentence.js";
 
 /** On a busy site some write is always on its way. A real difference outlasts a few comparisons. */
 const LASTING_MS: Millis = 3_000;
 
-/** It speaks of the sessions on the screen, and only of nodes whose copies were compared. */
-export function agreementOf(viewModel: ViewModel, health: Pick<Health, "members">): LiveAnswer {
+/**
+ * It speaks of the sessions on the screen, and only of nodes whose copies were compared. A past
+ * moment has no `health`.
+ */
+export function agreementOf(viewModel: ViewModel, health?: Pick<Health, "members">): LiveAnswer {
   const { nodes, nowMs, divergedSinceMs = nowMs } = viewModel;
   const unheard = [...nodes.values()].filter(isUnheard);
   const read = [...nodes.values()].filter((node) => node.state !== "down" && !isUnheard(node));
   // The copies on a node that starts or stops are not compared.
   const heard = read.filter((node) => !isInTransit(node));
   // The view model keeps what the nodes said last.
-  if (!isAnswered(health) || heard.every(({ known }) => known === "none")) {
+  if ((health && !isAnswered(health)) || heard.every(({ known }) => known === "none")) {
     return { mood: "unknown", sentence: "The sessions are unknown." };
   }
   const held = heldSessions(viewModel);
@@ -41,10 +44,10 @@ export function agreementOf(viewModel: ViewModel, health: Pick<Health, "members"
   const agreeing = `${namesOf(heard)} hold equal copies of ${which}.${moving}`;
   const isLasting = nowMs - divergedSinceMs >= LASTING_MS;
   // A member that the others have forgotten may have the only copy of a session on its disk.
-  const unlisted = health.members.filter(({ isUnlisted }) => isUnlisted);
+  const down = health?.members.filter(({ state }) => state === "down") ?? [];
   const missing = [
     ...unheard,
-    ...unlisted.filter(({ name }) => !unheard.some((it) => it.name === name)),
+    ...down.filter(({ name }) => !unheard.some((it) => it.name === name)),
   ];
   if (missing.length > 0) {
     const unknown = `The copies on ${namesOf(missing)} are unknown.`;

@@ -1,6 +1,8 @@
 /** The page of a live cluster. Its first screen says whether all is well. */
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
+import { answerOf } from "session-mesh/browser-internal";
 import type { Player } from "../../player.js";
+import type { Query } from "../../sources/lookup.js";
 import type { Batch } from "../../sources/source.js";
 import { agreementOf } from "./agreement.js";
 import { Demo } from "./demo.js";
@@ -12,6 +14,7 @@ import { Matrix } from "../panels/matrix/matrix.js";
 import { Members, withCode } from "./members.js";
 import { MeshPanel } from "../panels/mesh/mesh-panel.js";
 import type { Selection } from "../panels/session/selection.js";
+import { useFound } from "./search.js";
 import { SessionSearch } from "./session-search.js";
 import { TimeBar } from "../panels/timeline/time-bar.js";
 import { Timeline } from "../panels/timeline/timeline.js";
@@ -25,18 +28,17 @@ export function LivePage(properties: {
   readonly hasDetails: boolean;
 }): preact.JSX.Element {
   const { player, live, selection, hasDetails } = properties;
-  const [hasFound, setFound] = useState(false);
+  const { query, found, isOpen, ask, open } = useSearch(player, selection);
   if (live.demo?.end?.staysUp === false) return <Demo demo={live.demo} />;
   const { mood, sentence } = liveAnswer(live, player.viewModel, player.isPast);
-  const agreement = agreementOf(player.viewModel, live.health);
+  const agreement = agreementOf(player.viewModel, player.isPast ? undefined : live.health);
   const hasLanes = live.deploys.lanes.size > 0;
   const notes = live.verdict === "none" ? [] : (live.verdict?.notes ?? []);
-  const open = (session: string): void => {
-    selection.open(session);
-    setFound(session !== "");
-  };
   return (
     <>
+      {live.verdict !== "none" && (
+        <SessionSearch player={player} query={query} found={found} ask={ask} open={open} />
+      )}
       {live.demo && <Demo demo={live.demo} />}
       <div class="headline" data-mood={mood}>
         <span class="mood" aria-hidden="true">
@@ -59,11 +61,11 @@ export function LivePage(properties: {
       <main data-kind="live">
         {hasLanes && <Deploy player={player} log={live.deploys} notes={notes} />}
         {hasLanes && <MeshPanel player={player} session={selection.id} />}
-        <Members live={live}>
-          <SessionSearch player={player} open={open} />
-        </Members>
+        <Members live={live} />
         {player.isPast && <p class="note">The panels below show the past.</p>}
-        {(hasDetails || hasFound) && <FoundSession player={player} selection={selection} />}
+        {(hasDetails || isOpen) && (
+          <FoundSession player={player} selection={selection} search={query && { found }} />
+        )}
         {!hasLanes && <MeshPanel player={player} session={selection.id} />}
         <Matrix player={player} session={selection.id} open={open} />
         <Timeline player={player} hasPlots={hasDetails} />
@@ -71,4 +73,30 @@ export function LivePage(properties: {
       {(hasDetails || player.isPast || !player.isPlaying) && <TimeBar player={player} />}
     </>
   );
+}
+
+/** A search selects the first session that it finds, and opens its panel if it is live. */
+function useSearch(player: Player, selection: Selection) {
+  const [query, setQuery] = useState<Query>();
+  const [isOpen, setOpen] = useState(false);
+  const found = useFound(player, query);
+  const first = found && "node" in found ? answerOf(found).fates[0] : undefined;
+  useLayoutEffect(() => {
+    if (!first?.name || selection.id !== "") return;
+    selection.open(first.name);
+    setOpen(first.reason === "live");
+  }, [query, first?.name]);
+  const ask = (asked?: Query): void => {
+    setQuery(asked);
+    setOpen(false);
+    if (!asked) return;
+    // The nodes answer for the present, so all panels have to show it.
+    player.returnToPresent();
+    selection.open("");
+  };
+  const open = (session: string): void => {
+    selection.open(session);
+    setOpen(true);
+  };
+  return { query, found, isOpen, ask, open };
 }

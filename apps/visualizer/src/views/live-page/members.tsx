@@ -6,6 +6,7 @@ import {
   isAboutToDrain,
   isAnswered,
   type Member,
+  sessionCountOf,
   type Verdict,
 } from "../../model/health.js";
 import type { Batch } from "../../sources/source.js";
@@ -20,11 +21,12 @@ declare const __PROBLEM_IDS__: readonly string[];
 const COLUMNS = ["NODE", "STATE", "VERSION", "UPTIME", "SESSIONS", "MEMORY", "CLOCK", "LAG"];
 
 /** Always shows the present: the verdict of `status`, or without one what the page reads itself. */
-export function Members(properties: {
+export function Members({
+  live,
+}: {
   readonly live: NonNullable<Batch["live"]>;
-  readonly children: preact.ComponentChildren;
 }): preact.JSX.Element {
-  const { health, verdict, demo } = properties.live;
+  const { health, verdict, demo } = live;
   const { problems, table, source } = contentOf(health, verdict);
   const [headings = [], ...rows] = table;
   return (
@@ -81,7 +83,6 @@ export function Members(properties: {
           change.
         </p>
       )}
-      {properties.children}
     </section>
   );
 }
@@ -131,7 +132,7 @@ function cellsOf(member: Member): (string | undefined)[] {
     stateText(member),
     status?.version,
     report && durationText(report.uptimeMs),
-    status && String(report?.sessions ?? status.sessions.hot + status.sessions.cold),
+    status && String(sessionCountOf(status)),
     report && `${Math.round(report.memoryBytes / 2 ** 20)} MiB`,
     status && clockText(status.clockOffsetMs),
     lagMs === undefined ? undefined : durationText(lagMs),

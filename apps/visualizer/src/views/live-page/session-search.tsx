@@ -1,38 +1,32 @@
 /** Finds the sessions of a support request on every node. */
-import { useRef, useState } from "preact/hooks";
 import { answerOf, type Lookup, stateOn, textOf } from "session-mesh/browser-internal";
-import type { Found, Query } from "../../sources/lookup.js";
 import type { Player } from "../../player.js";
+import type { Found, Query } from "../../sources/lookup.js";
 import { withCode } from "./members.js";
+import { queryOf } from "./search.js";
 
 interface Properties {
   readonly player: Player;
-  /** Opens a session's panel. An empty name closes it. */
+  readonly query: Query | undefined;
+  readonly found: Found | undefined;
+  /** Without a query, it ends the search. */
+  readonly ask: (query?: Query) => void;
+  /** Opens a session's panel. */
   readonly open: (session: string) => void;
 }
 
-/** Opens the first live session that it finds. */
-export function SessionSearch({ player, open }: Properties): preact.JSX.Element {
-  const [found, setFound] = useState<Found | undefined>(undefined);
-  const latest = useRef<Query | undefined>(undefined);
-  const search = async (form: FormData): Promise<void> => {
-    const query = { by: form.get("by"), text: (form.get("text") as string).trim() } as Query;
-    latest.current = query;
-    setFound(undefined);
-    open("");
-    const result = await player.source.search?.(query);
-    if (latest.current !== query) return;
-    setFound(result);
-    const first = result && "node" in result ? answerOf(result).fates[0] : undefined;
-    if (first?.reason === "live" && first.name) open(first.name);
-  };
+export const SEARCHING = "Searching …";
+
+/** It stands above all that comes and goes, so that it never moves. */
+export function SessionSearch({ player, query, found, ask, open }: Properties): preact.JSX.Element {
   return (
     <form
       class="session-search"
       role="search"
       onSubmit={(event) => {
         event.preventDefault();
-        void search(new FormData(event.currentTarget));
+        const form = new FormData(event.currentTarget);
+        ask(queryOf(player, form.get("by") as Query["by"], form.get("text") as string));
       }}
     >
       <select name="by" aria-label="Search by">
@@ -46,9 +40,14 @@ export function SessionSearch({ player, open }: Properties): preact.JSX.Element 
         autocomplete="off"
         spellcheck={false}
         required
+        onInput={({ currentTarget }) => query && currentTarget.value === "" && ask()}
       />
       <button type="submit">Find session</button>
-      <ul aria-live="polite">
+      <p class="hidden" role="status">
+        {query && summaryOf(found)}
+      </p>
+      <ul>
+        {query && !found && <li>{SEARCHING}</li>}
         {found && "error" in found && <li>{found.error}</li>}
         {found && "node" in found && <AnswerItems lookup={found} player={player} open={open} />}
       </ul>
@@ -56,8 +55,16 @@ export function SessionSearch({ player, open }: Properties): preact.JSX.Element 
   );
 }
 
+/** For screen readers. The full answer has times, which change with each renewal. */
+function summaryOf(found: Found | undefined): string {
+  if (!found) return SEARCHING;
+  return "error" in found ? found.error : `Result: ${answerOf(found).reason.replace("-", " ")}`;
+}
+
 /** The sentences of `session-mesh sessions`, and each session's state on every node. */
-function AnswerItems(properties: Properties & { readonly lookup: Lookup }): preact.JSX.Element {
+function AnswerItems(
+  properties: Pick<Properties, "player" | "open"> & { readonly lookup: Lookup },
+): preact.JSX.Element {
   const { lookup, player, open } = properties;
   const answer = answerOf(lookup);
   const nodes = [lookup, ...lookup.peers].map(({ node }) => node).toSorted();

@@ -1,4 +1,5 @@
 /** Suggests the visitor's next step: cut, write on both sides, heal. */
+import { isCutLink, sidesOf } from "../../model/sides.js";
 import type { LinkViewModel, ViewModel, SessionViewModel } from "../../model/view-model.js";
 
 /** The visitor's progress. */
@@ -31,11 +32,6 @@ export function cutBetweenRunning({ nodes, links }: ViewModel): LinkViewModel | 
   return links.find((link) => isCutLink(link) && isUp(link.a) && isUp(link.b));
 }
 
-/** Whether a link is cut in either direction. */
-export function isCutLink(link: LinkViewModel): boolean {
-  return link.isCut[0] || link.isCut[1];
-}
-
 /** Whether a node is cut off from every other one that runs. */
 export function isApart({ nodes, links }: ViewModel, node: string): boolean {
   const others = [...nodes.values()].filter(({ name, state }) => name !== node && state !== "down");
@@ -46,29 +42,4 @@ export function isApart({ nodes, links }: ViewModel, node: string): boolean {
 
 export function isBetween({ a, b }: LinkViewModel, one: string, other: string): boolean {
   return (a === one && b === other) || (a === other && b === one);
-}
-
-/**
- * Groups of nodes that are up and reach one another, directly or not. A paused node passes nothing
- * on: it belongs to one side that reaches it, and never joins two.
- */
-export function sidesOf({ nodes, links }: ViewModel): string[][] {
-  const sides = new Map<string, string[]>();
-  for (const { name, state } of nodes.values()) if (state !== "down") sides.set(name, [name]);
-  const isPaused = (name: string): boolean => nodes.get(name)?.state === "paused";
-  const join = (mayJoin: (a: string[], b: string[], link: LinkViewModel) => boolean): void => {
-    for (const link of links) {
-      const [a, b] = [sides.get(link.a), sides.get(link.b)];
-      if (isCutLink(link) || !a || !b || a === b || !mayJoin(a, b, link)) continue;
-      a.push(...b);
-      for (const name of b) sides.set(name, a);
-    }
-  };
-  join((_a, _b, { a, b }) => !isPaused(a) && !isPaused(b));
-  join(
-    (a, b, link) =>
-      isPaused(link.a) !== isPaused(link.b) && [a, b].some((side) => side.every(isPaused)),
-  );
-  join((a, b) => [...a, ...b].every(isPaused));
-  return [...new Set(sides.values())];
 }

@@ -1,7 +1,6 @@
 /** One colour while nodes agree, and a fixed colour for each side while they do not. */
 import type { ViewModel, SessionViewModel } from "../../model/view-model.js";
-import type { Theme } from "../../theme.js";
-import { sidesOf } from "./chapter.js";
+import { sidesOf } from "../../model/sides.js";
 
 /** Blue and orange come first: they stay apart with the common kinds of colour blindness. */
 const HUES = [245, 60, 330, 110, 20, 290, 200, 85, 355, 135, 265, 40];
@@ -12,6 +11,8 @@ const PALETTES = {
   dark: { whole: "oklch(0.72 0.06 165)", sides: HUES.map((hue) => `oklch(0.73 0.13 ${hue})`) },
 };
 
+export type Palette = keyof typeof PALETTES;
+
 /** Running nodes that reach one another. */
 export interface Side {
   readonly nodes: readonly string[];
@@ -19,12 +20,12 @@ export interface Side {
 }
 
 /** Colours that are easy to tell apart. */
-function colourAt(index: number, theme: Theme): string {
+export function colourAt(index: number, theme: Palette): string {
   return PALETTES[theme].sides[index % HUES.length] as string;
 }
 
 /** The backgrounds that stand for equal and for different copies in a legend. */
-export function copyColours(theme: Theme): { equal: string; different: string } {
+export function copyColours(theme: Palette): { equal: string; different: string } {
   const { whole, sides } = PALETTES[theme];
   const stripes = `${sides[0]} 33%, ${sides[1]} 33% 67%, ${sides[2]} 67%`;
   return { equal: whole, different: `linear-gradient(90deg, ${stripes})` };
@@ -39,7 +40,7 @@ export function releaseColour(index: number): string {
 }
 
 /** The sides of the network: a single one unless it is partitioned. */
-export function colouredSides(viewModel: ViewModel, theme: Theme): Side[] {
+export function colouredSides(viewModel: ViewModel, theme: Palette): Side[] {
   return sidesOf(viewModel).map((nodes, index, all) => ({
     nodes,
     colour: all.length > 1 ? colourAt(index, theme) : PALETTES[theme].whole,
@@ -55,7 +56,7 @@ export function nodeColours(sides: readonly Side[]): Map<string, string> {
 export function coloursOf(
   session: SessionViewModel | undefined,
   nodes: ViewModel["nodes"],
-  theme: Theme,
+  theme: Palette,
 ): Map<string, string> {
   const colours = new Map<string, string>();
   if (!session) return colours;

@@ -1,6 +1,6 @@
 /** The button that heals every cut link. */
 import type { Player } from "../../player.js";
-import { isCutLink } from "./chapter.js";
+import { isCutLink } from "../../model/sides.js";
 
 /** Shown while a link is cut, where the visitor can heal it. */
 export function HealButton({ player }: { readonly player: Player }): preact.JSX.Element | null {

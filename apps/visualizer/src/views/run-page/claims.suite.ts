@@ -1,18 +1,14 @@
-/** Compares the page's sentences with the replicas, and drives the page's model at random. */
-import { createPrng } from "@session-mesh/core";
+/** Compares the page's sentences with the replicas. */
 import { expect } from "vitest";
-import { FIRST_SESSION, FIRST_VISIT, type Idea } from "../../first-visit.js";
+import type { Idea } from "../../first-visit.js";
 import type { Fields, Moment } from "../../sources/moment.js";
-import type { Action } from "../../sources/source.js";
-import { STORIES } from "../../stories/stories.js";
-import { planOf } from "../../stories/story.js";
 import { fateText } from "../panels/session/fate.js";
+import { facing } from "../panels/session/side-by-side.js";
 import { verdictOn } from "../panels/session/verdict.js";
 import { chapterOf } from "../parts/chapter.js";
 import { guidance } from "./guidance.js";
 import { outcomeForUser } from "./outcome.js";
-import { storyText } from "./state.js";
-import { Visit } from "./visit.suite.js";
+import type { Visit } from "./visit.suite.js";
 
 export const NODES = ["n1", "n2", "n3", "n4"];
 
@@ -28,7 +24,7 @@ interface World {
   readonly hasLoggedOut: boolean;
 }
 
-const namesIn = (text = ""): string[] => text.match(/n\d/g) ?? [];
+const namesIn = (text = ""): string[] => text.match(/n\d+/g) ?? [];
 const having = (table: Table, isMet: (fields: Fields) => unknown): string[] =>
   Object.keys(table).filter((node) => isMet(table[node]!));
 const versionsOn = (table: Table, nodes: string[]): number =>
@@ -43,10 +39,10 @@ const isEverywhere = (table: Table, up: string[], isMet: (fields: Fields) => unk
 const CLAIMS: readonly [RegExp, Claim][] = [
   [/copies are equal|same everywhere/, (t, _, up) => versionsOn(t, up) === 1],
   [/same on the nodes/, (t, _, __, { running }) => versionsOn(t, running) === 1],
-  [/The (\d) copies are equal/, (t, [count]) => Object.keys(t).length === Number(count)],
+  [/The (\d+) copies are equal/, (t, [count]) => Object.keys(t).length === Number(count)],
   [/All nodes are down/, (_, __, up) => up.length === 0],
   [/No running node has the session|The logout holds/, (t) => Object.keys(t).length === 0],
-  [/Only (n\d) has the session/, (t, [node]) => Object.keys(t).join() === node],
+  [/Only (n\d+) has the session/, (t, [node]) => Object.keys(t).join() === node],
   [/session is not on (.*?), and no/, (t, [on]) => namesIn(on).every((node) => !t[node])],
   [
     /each side keeps working|Change the session on/,
@@ -57,13 +53,13 @@ const CLAIMS: readonly [RegExp, Claim][] = [
     (_, __, ___, { running, reachedFrom }) => reachedFrom(running[0]!).length < running.length,
   ],
   [
-    /(n\d) and (n\d) are cut off from each other/,
+    /(n\d+) and (n\d+) are cut off from each other/,
     (_, [a, b], __, { running, reachedFrom }) =>
       running.includes(a!) && running.includes(b!) && !reachedFrom(a!).includes(b!),
   ],
-  [/link between (n\d) and (n\d) is cut/, (_, [a, b], __, { isCut }) => isCut(a!, b!)],
+  [/link between (n\d+) and (n\d+) is cut/, (_, [a, b], __, { isCut }) => isCut(a!, b!)],
   [
-    /between (n\d) and (n\d) is cut, but/,
+    /between (n\d+) and (n\d+) is cut, but/,
     (_, [a, b], __, { reachedFrom }) => reachedFrom(a!).includes(b!),
   ],
   [
@@ -73,27 +69,27 @@ const CLAIMS: readonly [RegExp, Claim][] = [
   ],
   [/No node answers requests/, (_, __, ___, { running }) => running.length === 0],
   [
-    /((?:n\d(?:, | and )?)+) (?:is|are) down/,
+    /((?:n\d+(?:, | and )?)+) (?:is|are) down/,
     (_, [names], up) => namesIn(names).every((n) => !up.includes(n)),
   ],
   [
-    /((?:n\d(?:, | and )?)+) (?:is|are) paused/,
+    /((?:n\d+(?:, | and )?)+) (?:is|are) paused/,
     (_, [names], up, { running }) =>
       namesIn(names).every((n) => up.includes(n) && !running.includes(n)),
   ],
-  [/Only (n\d) is up/, (_, [node], up) => up.join() === node],
+  [/Only (n\d+) is up/, (_, [node], up) => up.join() === node],
   [/The deploy of (.*?) waits/, (_, [names], up) => namesIn(names).every((n) => up.includes(n))],
   [/has logged out/, (_, __, ___, { hasLoggedOut }) => hasLoggedOut],
   [
-    /[cC]ut (n\d) off from the others/,
+    /[cC]ut (n\d+) off from the others/,
     (t, [node], _, { running }) => running.includes(node!) && Object.keys(t).length > 0,
   ],
   [/That is the last copy/, (t) => Object.keys(t).length === 1],
-  [/(n\d) has crashed/, (_, [node], up) => !up.includes(node!)],
-  [/logged in: (n\d) has the session/, (t, [node]) => t[node!]?.["user"]],
-  [/(n\d) [a-z ]+, and has every session/, (t, [node], up) => t[node!] && versionsOn(t, up) === 1],
+  [/(n\d+) has crashed/, (_, [node], up) => !up.includes(node!)],
+  [/logged in: (n\d+) has the session/, (t, [node]) => t[node!]?.["user"]],
+  [/(n\d+) [a-z ]+, and has every session/, (t, [node], up) => t[node!] && versionsOn(t, up) === 1],
   [
-    /carries on at (n\d), with (?:all (\d)|both)/,
+    /carries on at (n\d+), with (?:all (\d)|both)/,
     (t, [node, n = "2"]) => itemsOf(t[node!]) === Number(n),
   ],
   [/new n1 started empty, and has received/, (t) => t["n1"]],
@@ -142,66 +138,16 @@ export function expectTrue(headline: string, visit: Visit, moment: Moment): void
     expect.fail(`At ${moment.viewModel.nowMs} ms, ${pattern} is false in "${said}": ${facts}`);
   }
   expect(said).not.toMatch(/undefined|NaN/);
+  const toChange = namesIn(/(\w+ and \w+) are cut off/.exec(said)?.[1]);
+  if (toChange.length > 0) expect(facing(moment.viewModel), said).toEqual(toChange);
 }
 
-export function headlineOf({ done }: Visit, moment: Moment, idea: Idea): string {
+export function headlineOf(visit: Pick<Visit, "done">, moment: Moment, idea: Idea): string {
+  const done = visit.done.filter(({ atMs }) => atMs <= moment.viewModel.nowMs);
   const chapter = chapterOf(moment.viewModel, moment.session);
   const requests = done.filter(({ action }) => "session" in action);
   return (
     outcomeForUser(moment, done, idea) ??
-    guidance(moment, { chapter, nodes: NODES, requests, idea })
+    guidance(moment, { chapter, nodes: facing(moment.viewModel), requests, idea })
   );
-}
-
-/** What the page offers for a node in this state. A repeated entry is more likely. */
-function offersFor({ viewModel }: Moment, node: string, session: string, step: number): Action[][] {
-  const others = [...viewModel.nodes.keys()].filter((name) => name !== node);
-  const other = others[step % others.length]!;
-  const network: Action[][] = [
-    others.map((b) => ({ do: "cut", a: node, b })),
-    [{ do: "cut", a: node, b: other }],
-    [{ do: "mend", a: node, b: other }],
-    [{ do: "heal" }],
-  ];
-  const on = (...names: ("start" | "resume" | "kill" | "pause" | "deploy")[]): Action[][] =>
-    names.map((name) => [{ do: name, node }]);
-  const state = viewModel.nodes.get(node)?.state;
-  if (state === "down") return on("start");
-  if (state === "paused") return [...network, ...on("resume", "resume", "resume", "kill")];
-  if (state === "draining") return [...network, ...on("pause", "kill")];
-  return [
-    ...network,
-    ...on("pause", "pause", "deploy", "deploy", "kill"),
-    [{ do: "write", node, session, patch: { city: `city ${step}` } }],
-    [{ do: "push", node, session, list: "cart", item: "tea" }],
-    [{ do: "push", node, session, list: "cart", item: `item ${step}` }],
-    ...(step > 20 ? [[{ do: "log-out", node, session } as const]] : []),
-  ];
-}
-
-/** Plays a scene or a story with a visitor who acts at random. Returns the headlines. */
-export function visitAtRandom(seed: number): Set<string> {
-  const random = createPrng(seed);
-  const story = seed % 4 === 0 ? random.pick(STORIES) : undefined;
-  const idea = random.pick(["crash", "deploy", "cut"] as const);
-  const session = story?.session ?? FIRST_SESSION;
-  const visit = new Visit(
-    story ? planOf(story) : { nodes: 4, seed, actions: FIRST_VISIT },
-    session,
-  );
-  const headlines = new Set<string>();
-  for (let step = 0, atMs = 3_000; step < 30; step++) {
-    const untilMs = atMs + random.pick([100, 100, 500, 1_000, 3_000]);
-    for (; atMs < untilMs; atMs += 50) {
-      const moment = visit.at(atMs);
-      const said = story ? storyText(story, moment, visit.done) : headlineOf(visit, moment, idea);
-      expectTrue(said, visit, moment);
-      headlines.add(said);
-    }
-    const moment = visit.at(atMs);
-    expect(visit.facts.filter(({ type }) => type === "violation")).toEqual([]);
-    const node = random.pick([...moment.viewModel.nodes.keys()]);
-    for (const action of random.pick(offersFor(moment, node, session, step))) visit.act(action);
-  }
-  return headlines;
 }

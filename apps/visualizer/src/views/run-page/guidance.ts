@@ -1,8 +1,10 @@
 /** The headline of a cluster that the visitor controls: what is true now, and what to try next. */
 import type { Idea } from "../../first-visit.js";
+import type { ViewModel } from "../../model/view-model.js";
 import type { DatedAction } from "../../simulation/plan.js";
 import { areEqual, listText, type Moment, upNodes } from "../../sources/moment.js";
-import { type Chapter, cutBetweenRunning, sidesOf } from "../parts/chapter.js";
+import { sidesOf } from "../../model/sides.js";
+import { type Chapter, cutBetweenRunning } from "../parts/chapter.js";
 import { endText } from "../panels/session/fate.js";
 import { mergeText } from "./merge-outcome.js";
 import { absentText, ALL_DOWN, copiesText } from "./state.js";
@@ -27,10 +29,15 @@ export function guidance(moment: Moment, subject: Subject): string {
   return `${absent}${pausedSideText(moment) ?? lackingText(moment) ?? chapterText(moment, subject)}`;
 }
 
+/** The nodes that take a change, those with a column first. */
+export function activeNodes(viewModel: ViewModel, columns: readonly string[]): string[] {
+  const active = upNodes(viewModel).flatMap(({ name, state }) => (state === "paused" ? [] : name));
+  return [...columns.filter((node) => active.includes(node)), ...active];
+}
+
 function chapterText(moment: Moment, { chapter, nodes, requests, idea }: Subject): string {
   const { viewModel } = moment;
-  const active = upNodes(viewModel).flatMap(({ name, state }) => (state === "paused" ? [] : name));
-  const [first = "", ...others] = [...nodes.filter((node) => active.includes(node)), ...active];
+  const [first = "", ...others] = activeNodes(viewModel, nodes);
   switch (chapter) {
     case "whole":
       if (idea === "cut")

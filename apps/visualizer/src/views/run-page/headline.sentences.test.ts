@@ -9,9 +9,10 @@ import type { Action } from "../../sources/source.js";
 import { STORIES } from "../../stories/stories.js";
 import { planOf, type Story } from "../../stories/story.js";
 import { fateText } from "../panels/session/fate.js";
-import { expectTrue, headlineOf, NODES, visitAtRandom } from "./claims.suite.js";
+import { expectTrue, headlineOf, NODES } from "./claims.suite.js";
 import { doCopiesAgree } from "./guidance.js";
 import { outcomeForUser } from "./outcome.js";
+import { panelsOf, visitAtRandom } from "./random-visitor.suite.js";
 import { storyText } from "./state.js";
 import { Visit } from "./visit.suite.js";
 
@@ -51,7 +52,7 @@ const RESULTS: Record<string, RegExp[]> = {
     /at n2, with both items/,
     /has received every/,
     /at n3, with all 5/,
-    /holds all \d\d sessions/,
+    /holds all 25 sessions/,
   ],
   death: [/sees her order/, /sent it her/, /on n1, n2, n3 and n4\./],
   clocks: [/light theme stays/],
@@ -254,6 +255,28 @@ test("deploys in quick succession run one after another, and lose no session", (
   const said = play("deploy", 20_000, ...deploys);
   expect(said.join("\n")).toContain("The deploy of n2, n3 and n4 waits until n1 is ready.");
   expect(said.at(-1)).toMatch(/^n4 runs the new version, and has every session/);
+});
+
+test("the headline names the server whose deploy is under way, whichever was asked for last", () => {
+  const order = ["n1", "n2", "n3", "n2"];
+  const deploys = order.map((node, index) => at(4_000 + index * 100, { do: "deploy", node }));
+  const said = play("deploy", 20_000, ...deploys);
+  expect(said.join("\n")).toContain("n3 stops for the deploy.");
+  expect(said.at(-1)).toMatch(/^n3 runs the new version, and has every session/);
+});
+
+test("a node for which the headline asks has a column, even if its side's first is paused", () => {
+  const visit = visitWith(CUT, at(5_000, { do: "pause", node: "n2" }));
+  const { headline, columns } = panelsOf(visit, visit.at(6_000), "cut");
+  expect([headline, columns]).toEqual([expect.stringContaining("n1 and n3 are cut off"), "n1,n3"]);
+});
+
+test("a seek into a healed partition shows the writes of that moment", () => {
+  const visit = visitWith(CUT, at(6_000, add("n1", "tea")), at(7_000, add("n2", "bread")), HEAL);
+  const both = ["n1: cart + tea", "n2: cart + bread"];
+  expect(panelsOf(visit, visit.at(22_000), "cut").sideWrites).toEqual(both);
+  const linesAt = (atMs: number) => panelsOf(visit, visit.seek(atMs), "cut").sideWrites;
+  expect([4_100, 6_500, 16_000, 3_900].map(linesAt)).toEqual([[], [both[0]], both, []]);
 });
 
 test("a deploy waits only while no ready server is in reach, or until its node is killed", () => {

@@ -1,6 +1,7 @@
 /** What a crash or a deploy has meant for the user, read from the copy that the server really has. */
 import { beyond, type JsonValue, type Millis } from "@session-mesh/core";
 import type { Idea } from "../../first-visit.js";
+import type { ViewModel } from "../../model/view-model.js";
 import type { DatedAction } from "../../simulation/plan.js";
 import { textOf } from "../../sources/changes.js";
 import {
@@ -12,7 +13,7 @@ import {
   nodesWith,
 } from "../../sources/moment.js";
 import type { Action } from "../../sources/source.js";
-import { isCutLink } from "../parts/chapter.js";
+import { isCutLink } from "../../model/sides.js";
 import { waitingText } from "./state.js";
 
 /** The latest of these is what the headline speaks of. */
@@ -47,8 +48,8 @@ export function outcomeForUser(
   const { action, atMs } = latest;
   if (action.do !== "kill" && action.do !== "deploy" && action.do !== "start") return undefined;
   if (!hasWriteUntil(moment, server, atMs)) return undefined;
-  const { node } = action;
-  const { state, startedAtMs = 0 } = viewModel.nodes.get(node) ?? {};
+  const node = action.do === "deploy" ? deployedNode(viewModel, action.node, atMs) : action.node;
+  const { state, hasLeft, startedAtMs = 0 } = viewModel.nodes.get(node) ?? {};
   const stays = `${user} is still logged in: ${server} has the session${withCart(cart)}.`;
   const waiting = waitingText(viewModel);
   if (waiting) return `${waiting}${stays}`;
@@ -57,13 +58,24 @@ export function outcomeForUser(
     return state === "down" ? `${node} has crashed. ${stays}${last}` : stays;
   }
   if (state === "paused") return `${node} is paused. ${stays}`;
-  if (startedAtMs < atMs) {
+  if (startedAtMs < atMs || (action.do === "deploy" && (state === "draining" || hasLeft))) {
     return action.do === "start" ? stays : `${node} stops for the deploy. ${stays}`;
   }
   const runs = `${node} ${action.do === "start" ? "has started empty" : "runs the new version"}`;
   return hasEverySession(viewModel, node) && knowing.includes(node) && areEqual(moment)
     ? `${runs}, and has every session that the others have. ${user} is still logged in.`
     : `${runs}. ${stays}`;
+}
+
+/** Deploys take turns, so the current one may not be the one that was asked for last. */
+function deployedNode({ nodes }: ViewModel, asked: string, atMs: Millis): string {
+  const all = [...nodes.values()];
+  const stopping = all.find(({ state, hasLeft }) => state === "draining" || hasLeft);
+  const started = all
+    .filter(({ state, startedAtMs = 0 }) => state !== "down" && startedAtMs >= atMs)
+    .toSorted((a, b) => (a.startedAtMs ?? 0) - (b.startedAtMs ?? 0));
+  const hasRestarted = started.some(({ name }) => name === asked);
+  return stopping?.name ?? (hasRestarted ? started.at(-1)?.name : undefined) ?? asked;
 }
 
 /** A copy without a write from before an event has not survived that event. */

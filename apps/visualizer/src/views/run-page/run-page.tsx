@@ -3,7 +3,7 @@ import type { Launcher } from "../../launcher.js";
 import type { Player } from "../../player.js";
 import { chapterOf } from "../parts/chapter.js";
 import { CartNote } from "./cart-note.js";
-import { doCopiesAgree } from "./guidance.js";
+import { activeNodes, doCopiesAgree } from "./guidance.js";
 import { Headline } from "./headline.js";
 import { BuildNote, openLesson } from "./ideas.js";
 import { Matrix } from "../panels/matrix/matrix.js";
@@ -33,7 +33,7 @@ export function RunPage({ player, launcher, selection }: Properties): preact.JSX
   const isAboutCuts = story ? !story.followsRequests : idea === "cut";
   const followsRequests = source.kind === "simulated" && !isAboutCuts;
   const isInviting = chapter === "whole" && !story && !source.ownNode && (!idea || isAboutCuts);
-  const first = nodes.find((node) => viewModel.nodes.get(node)?.state !== "down");
+  const [first] = activeNodes(viewModel, nodes);
   const isFree = !story && source.kind === "simulated";
   const showsMergedCart = isFree && (player.idea === "cut" || chapter === "one");
   return (

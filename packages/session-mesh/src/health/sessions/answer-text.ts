@@ -139,12 +139,15 @@ class FateText {
     ];
   }
 
-  /** Once a postdated tombstone's date has passed, nothing shows that it was postdated. */
+  /**
+   * A tombstone is postdated for any node that is not proven to be in sync, even one that is up.
+   * Once its date has passed, nothing shows that it was postdated.
+   */
   #dated({ endMs, earliestEndMs }: Fate): string {
     if (endMs === undefined) return "";
     if (earliestEndMs === undefined)
-      return ` at ${this.#at(endMs)}, or earlier if a node was away then`;
-    return ` between about ${this.#at(earliestEndMs)} and now. A node was away, so the exact time is not stored`;
+      return ` at ${this.#at(endMs)}, or earlier if the nodes were not in sync then`;
+    return ` between about ${this.#at(earliestEndMs)} and now. The exact time is not stored`;
   }
 
   #lost(fate: Fate): string[] {

@@ -128,10 +128,10 @@ function fateOfCopies(
   const fate = { reason: whyDestroyed(first, subject.keeper), name: first.name, liveOn };
   const dateMs = dateOf(first);
   if (!background || dateMs === Infinity) return fate;
-  const { nowMs, postdatedMs } = background;
+  const { nowMs, postdatedMs, beganAtMs } = background;
   if (first.replacedAtMs || dateMs <= nowMs + SKEW_MS) return { ...fate, endMs: dateMs };
   const bornMs = subject.mayBeOlder ? 0 : (subject.issuedAtMs ?? 0);
-  const earliestEndMs = Math.min(nowMs, Math.max(bornMs, dateMs - postdatedMs));
+  const earliestEndMs = Math.min(nowMs, Math.max(beganAtMs, bornMs, dateMs - postdatedMs));
   return { ...fate, endMs: nowMs, earliestEndMs };
 }
 

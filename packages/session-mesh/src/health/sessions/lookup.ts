@@ -1,6 +1,9 @@
 /** The evidence that `/lookup` gathers. A node of 0.20 sends none of the optional details. */
 import type { Bytes, JsonObject, Millis, SessionDescription } from "@session-mesh/core";
 
+/** How many cookies of one header are tried. Up to 28 of them are version cookies. */
+export const COOKIES_MAX = 64;
+
 /** A session on one node. */
 export interface SessionCopy {
   readonly name: string;
@@ -22,7 +25,7 @@ export interface SessionCopy {
   readonly mark?: "provisional" | "deleted" | "revoked";
   /** For a tombstone: when the session got a new id. */
   readonly replacedAtMs?: Millis;
-  /** For any other tombstone. It is later than the logout if a node was away, even in the future. */
+  /** For any other tombstone. If a node was not in sync, it is postdated, even into the future. */
   readonly datedMs?: Millis | undefined;
 }
 
@@ -61,7 +64,7 @@ export interface Background {
   readonly logoutsRememberedMs: Millis;
   /** How long an expired session is kept at least. */
   readonly expiredKeptMs: Millis;
-  /** By how much a tombstone is postdated for a node that is away. */
+  /** By how much a tombstone is postdated for a node that is not in sync. */
   readonly postdatedMs: Millis;
 }
 

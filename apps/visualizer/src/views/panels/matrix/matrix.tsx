@@ -7,6 +7,7 @@ import {
   isCopyKnown,
   isInTransit,
   isUnheard,
+  type NodeViewModel,
   type ViewModel,
   type SessionViewModel,
 } from "../../../model/view-model.js";
@@ -116,7 +117,8 @@ function summaryOf({ viewModel, isBlind }: Player): string {
   const divergedCount = held.filter(({ isDiverged }) => isDiverged).length;
   const running = [...nodes.values()].filter(({ state }) => state !== "down");
   if (running.length === 0) return "no node runs";
-  const all = held.length === 1 ? "1 session" : `${held.length} sessions`;
+  const all = countText(held.length, running);
+  if (held.length === 0 && running.some(({ known }) => known === "changed")) return all;
   if (divergedCount > 0) return `${all}, ${divergedCount} diverged`;
   const unheard = [...nodes.values()].filter(isUnheard).map(({ name }) => name);
   if (unheard.length > 0) return `${all}; unknown on ${unheard.join(", ")}`;
@@ -129,4 +131,13 @@ function summaryOf({ viewModel, isBlind }: Player): string {
   );
   if (open.length > 0) return `${all}, ${open.length} not compared yet`;
   return `${all}, equal on ${running.length === nodes.size ? "all" : "the running"} nodes`;
+}
+
+/** A large cluster lists no sessions, so the page shows only some of them. */
+function countText(shownCount: number, running: readonly NodeViewModel[]): string {
+  const unlisted = running.filter(({ known }) => known === "changed");
+  if (unlisted.length === 0) return shownCount === 1 ? "1 session" : `${shownCount} sessions`;
+  const counts = unlisted.flatMap(({ sessionCount }) => sessionCount ?? []);
+  const total = counts.length > 0 ? Math.max(...counts) : "many";
+  return `${total} sessions; ${shownCount} shown`;
 }

@@ -53,7 +53,12 @@ export function SessionTable({ player, onlyDiverged, open }: Properties): preact
 function groupsOf({ copies, isDiverged }: SessionViewModel, { nodes }: ViewModel): string {
   const isUnknown = (node: NodeViewModel): boolean =>
     isUnheard(node) || (node.state !== "down" && !isCopyKnown(node, copies.get(node.name)));
-  if (!isDiverged) return [...nodes.values()].some(isUnknown) ? "unknown" : "all nodes";
+  if (!isDiverged) {
+    if ([...nodes.values()].some(isUnknown)) return "unknown";
+    return [...nodes.values()].some(({ state }) => state === "down")
+      ? "the running nodes"
+      : "all nodes";
+  }
   const groups = new Map<string, string[]>();
   for (const [node, copy] of copies) {
     const said =

@@ -10,7 +10,7 @@ import {
 import type { Player } from "../../../player.js";
 import { Canvas, type Paper } from "../../parts/canvas.js";
 import { colouredSides, nodeColours } from "../../parts/colours.js";
-import { isCutLink } from "../../parts/chapter.js";
+import { isCutLink } from "../../../model/sides.js";
 import { MeshDrawing } from "./mesh-drawing.js";
 import {
   lineAround,
@@ -185,20 +185,20 @@ function stateOf(node: NodeViewModel, player: Player): string {
   if (node.state === "draining") return "stopping";
   if (node.state === "running" && node.deployWaitsFor) return "waits to deploy";
   if (isInTransit(node)) return "starting";
+  if (node.state === "running" && node.isSilent) return "no answer";
   if (node.state === "running") return unreachedBy(node, player) ?? "running";
   // Only a simulation knows that a silent node does not run.
   if (node.state !== "down" || player.source.kind !== "live") return node.state;
-  const member = player.live?.health.members.find(({ name }) => name === node.name);
-  // Its peers reach a new process before this page does.
-  if (member?.state === "running" && !member.status && !player.isPast) return "starting";
-  return member?.state === "left" || member?.state === "draining" ? "shut down" : "out of reach";
+  return node.hasLeft ? "shut down" : "out of reach";
 }
 
 /** The running nodes that this node suspects or considers down, in words. */
-function unreachedBy({ name }: NodeViewModel, { viewModel, live }: Player): string | undefined {
-  if (live?.health.connecting.has(name)) return "connecting";
+function unreachedBy({ name }: NodeViewModel, player: Player): string | undefined {
+  const { viewModel } = player;
+  const connecting = player.isPast ? undefined : player.live?.health.connecting;
+  if (connecting?.has(name)) return "connecting";
   const unreached = [...viewModel.nodes.values()].filter((other) => {
-    if (live?.health.connecting.has(other.name)) return false;
+    if (connecting?.has(other.name)) return false;
     const seen = other.seenBy.get(name);
     return other.name !== name && other.state !== "down" && (seen === "suspect" || seen === "down");
   });

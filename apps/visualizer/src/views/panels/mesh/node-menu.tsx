@@ -6,7 +6,7 @@ import { useEffect, useRef } from "preact/hooks";
 import type { NodeViewModel } from "../../../model/view-model.js";
 import type { Action } from "../../../sources/source.js";
 import type { Player } from "../../../player.js";
-import { isCutLink } from "../../parts/chapter.js";
+import { isCutLink } from "../../../model/sides.js";
 
 /** The actions on a single node, with their labels and conditions. */
 const NODE_ACTIONS: readonly {

@@ -1,14 +1,13 @@
 /**
- * Loads a session's values on each node at the shown moment. Values are cached by fingerprint, and
- * other past values come from the source, if it can replay.
+ * Loads a session's values on each node at the shown moment. Past values that the page has not seen
+ * come from the source, if it can replay.
  */
-import { useEffect, useRef, useState } from "preact/hooks";
+import type { Millis } from "@session-mesh/core";
+import { useEffect, useState } from "preact/hooks";
 import type { SessionViewModel } from "../../../model/view-model.js";
+import { upNodes } from "../../../sources/moment.js";
 import type { CopyLook } from "../../../sources/source.js";
 import type { Player } from "../../../player.js";
-
-/** How many values are remembered; the oldest goes first. */
-const SEEN_MAX = 500;
 
 /** Longer than the pauses while the time slider is dragged. */
 const REST_MS = 120;
@@ -17,78 +16,78 @@ export function useCopies(
   player: Player,
   session: SessionViewModel | undefined,
 ): readonly CopyLook[] {
-  const [copies, show] = useState<readonly CopyLook[]>([]);
-  const seen = useRef(new Map<string, CopyLook>());
-  const id = session?.id;
-  const told = session ? [...session.copies].map(([node, copy]) => `${node}=${copy}`).join() : "";
-  // A process that starts or ends changes what can be seen without any write.
-  const states = [...player.viewModel.nodes.values()].map(({ state }) => state).join();
+  const { isPast, values, viewModel } = player;
+  const present = usePresentCopies(player, isPast ? undefined : session);
+  const known = session ? values.copiesOf(session) : [];
+  const isMissing =
+    isPast &&
+    session &&
+    !values.hasAll(
+      session,
+      upNodes(viewModel).map(({ name }) => name),
+    );
+  const replayedShare = useReplay(player, session, isMissing ? viewModel.nowMs : undefined);
+  if (replayedShare === undefined) return present ?? known;
+  return known.map((copy) => (copy.status === "unseen" ? { ...copy, replayedShare } : copy));
+}
 
+/** What the nodes answered last. Undefined until then, and if the source tells no values. */
+function usePresentCopies(player: Player, session: SessionViewModel | undefined) {
+  const [latest, setLatest] = useState<{ id: string; copies: readonly CopyLook[] }>();
+  // A process that starts or ends changes what can be seen without any write.
+  const states = [...player.viewModel.nodes.values()].map(({ state, known }) => state + known);
   useEffect(() => {
-    if (!id || !session) return show([]);
-    if (player.isPast) {
-      const known = remembered(session, seen.current);
-      show(known);
-      if (known.every(({ status }) => status !== "unseen")) return;
-      const { source, viewModel } = player;
-      if (!source.lookBack) return;
-      const showAt = (replayedShare: number): void =>
-        show(known.map((copy) => (copy.status === "unseen" ? { ...copy, replayedShare } : copy)));
-      showAt(0);
-      return soonUntilDone(async (isCurrent) => {
-        const { copies: looked = [], replayedShare = 1 } =
-          (await source.lookBack?.(id, viewModel.nowMs)) ?? {};
-        remember(looked, session, seen.current);
-        if (!isCurrent()) return true;
-        if (replayedShare < 1) showAt(replayedShare);
-        else show(remembered(session, seen.current));
-        return replayedShare === 1;
-      });
-    }
+    if (!session) return setLatest(undefined);
     let isCurrent = true;
-    void player.source.look(id).then((looked) => {
+    void player.source.look(session.id).then((looked) => {
       if (!isCurrent) return;
-      // Empty if values are hidden. Fingerprints are still known.
-      const isTold = looked.length > 0;
-      show(
-        isTold ? looked.map((copy) => orOver(copy, session)) : remembered(session, seen.current),
-      );
-      remember(looked, session, seen.current);
+      player.values.remember(session, looked);
+      const copies = looked.map((copy) => orOver(copy, session));
+      setLatest(copies.length > 0 ? { id: session.id, copies } : undefined);
     });
     return () => {
       isCurrent = false;
     };
-  }, [player, id, told, states, player.isPast]);
-  return copies;
+  }, [player, fingerprintsOf(session), states.join()]);
+  return latest?.id === session?.id ? latest?.copies : undefined;
 }
 
-/** Once the visitor pauses, repeats `step` until it returns true. Returns the cancel function. */
-function soonUntilDone(step: (isCurrent: () => boolean) => Promise<boolean>): () => void {
-  let isCurrent = true;
-  const run = async (): Promise<void> => {
-    while (!(await step(() => isCurrent)));
-  };
-  const timer = setTimeout(() => void run(), REST_MS);
-  return () => {
-    isCurrent = false;
-    clearTimeout(timer);
-  };
+/**
+ * Has the source replay the run up to a moment, for the session's values there. Returns the share
+ * that is done, while it runs.
+ */
+export function useReplay(
+  player: Player,
+  session: SessionViewModel | undefined,
+  atMs: Millis | undefined,
+): number | undefined {
+  const [progress, setProgress] = useState<{ key: string; share: number }>();
+  const { source, values } = player;
+  const isWanted = session && atMs !== undefined && source.lookBack;
+  // The moment moves on while the past is played, but the values stay until a fingerprint changes.
+  const key = isWanted ? fingerprintsOf(session) : "";
+  useEffect(() => {
+    if (!isWanted) return undefined;
+    let isCurrent = true;
+    const replay = async (): Promise<void> => {
+      const { copies = [], replayedShare = 1 } = (await source.lookBack?.(session.id, atMs)) ?? {};
+      values.remember(session, copies);
+      if (!isCurrent) return;
+      setProgress({ key, share: replayedShare });
+      if (replayedShare < 1) void replay();
+    };
+    const timer = setTimeout(() => void replay(), REST_MS);
+    return () => {
+      isCurrent = false;
+      clearTimeout(timer);
+    };
+  }, [player, key]);
+  const share = progress?.key === key ? progress.share : 0;
+  return isWanted && share < 1 ? share : undefined;
 }
 
-function remember(
-  looked: readonly CopyLook[],
-  session: SessionViewModel,
-  seen: Map<string, CopyLook>,
-): void {
-  for (const copy of looked) {
-    // The source may be ahead of the view model.
-    const fingerprint = copy.fingerprint ?? session.copies.get(copy.node);
-    if (fingerprint && copy.status === "found") seen.set(fingerprint, copy);
-  }
-  for (const key of seen.keys()) {
-    if (seen.size <= SEEN_MAX) break;
-    seen.delete(key);
-  }
+function fingerprintsOf(session: SessionViewModel | undefined): string {
+  return session ? [session.id, ...session.copies].join() : "";
 }
 
 /** A logout and a missing copy are visible even if values are hidden. */
@@ -97,12 +96,4 @@ function orOver(copy: CopyLook, { copies }: SessionViewModel): CopyLook {
     return { ...copy, status: "absent" };
   const isOver = copy.status === "hidden" && copies.get(copy.node) === "destroyed";
   return isOver ? { ...copy, status: "destroyed" } : copy;
-}
-
-function remembered(session: SessionViewModel, seen: ReadonlyMap<string, CopyLook>): CopyLook[] {
-  return [...session.copies].map(([node, copy]) => {
-    if (copy === undefined) return { node, status: "absent" };
-    if (copy === "destroyed") return { node, status: "destroyed" };
-    return { status: "unseen", ...seen.get(copy), node };
-  });
 }

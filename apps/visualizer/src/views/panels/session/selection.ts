@@ -6,7 +6,7 @@ import { firstHeld } from "../../../model/session-scene.js";
 import type { Player } from "../../../player.js";
 import type { CopyLook } from "../../../sources/source.js";
 import { useCopies } from "./copies.js";
-import { around, facing, liveColumns } from "./side-by-side.js";
+import { around, facing, liveColumns, widely } from "./side-by-side.js";
 import { violationOf } from "../violation/violation.js";
 
 /** As in the style sheets. */
@@ -30,7 +30,6 @@ export interface Selection {
 export function useSelection(player: Player): Selection {
   const [chosen, open] = useState(player.linkedSession);
   const [columns, show] = useState<readonly string[]>([]);
-  const faced = useRef<readonly string[]>([]);
   const followed = useRef("");
   const lastId = useRef("");
 
@@ -52,15 +51,13 @@ export function useSelection(player: Player): Selection {
   lastId.current = id;
   const session = viewModel.sessions.get(id);
 
-  faced.current = facing(viewModel, faced.current, player.source.ownNode);
-  const running = [...viewModel.nodes.values()].flatMap(({ name, state }) =>
-    state === "down" ? [] : name,
-  );
   // A phone has room for two columns: one for each side of a cut.
   const showsAll = (story ?? (idea && idea !== "cut")) && window.innerWidth > PHONE_WIDTH_MAX;
-  const likely = violation ? around(violation, viewModel) : faced.current;
+  const likely = violation
+    ? around(violation, viewModel)
+    : facing(viewModel, player.source.ownNode);
   const there = columns.filter((node) => viewModel.nodes.has(node));
-  const usual = showsAll ? running.slice(0, COLUMNS_MAX) : likely;
+  const usual = showsAll ? widely(viewModel, COLUMNS_MAX) : likely;
   const nodes = there.length > 0 ? there : player.live ? liveColumns(viewModel) : usual;
   return { id, session, copies: useCopies(player, session), nodes, open, show };
 }

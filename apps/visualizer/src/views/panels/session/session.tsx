@@ -40,9 +40,9 @@ export function Session({
   stateOf,
   children,
 }: Properties): preact.JSX.Element {
-  const { session, copies, nodes, show } = selection;
+  const { session, nodes, show } = selection;
   const canWrite = player.source.actions.has("write") && (!isPlain || player.idea === "cut");
-  const sideWrites = useSideWrites(player, session, copies);
+  const sideWrites = useSideWrites(player, selection);
   const sides = colouredSides(player.viewModel, player.theme);
   const colours =
     sides.length > 1
@@ -59,7 +59,7 @@ export function Session({
   return (
     <section class="panel session" aria-labelledby="session-title">
       <header>
-        <h2 id="session-title">{titleOf(player, session, isPlain)}</h2>
+        <h2 id="session-title">{titleOf(player, selection, isPlain)}</h2>
         <Verdict player={player} selection={selection} />
         {!isPlain && <Columns player={player} nodes={nodes} colours={colours} show={show} />}
       </header>
@@ -138,7 +138,9 @@ function columnOf(node: string, { session, copies }: Selection, { nodes }: ViewM
   return copies.find((copy) => copy.node === node) ?? { node, status: "absent" };
 }
 
-function titleOf(player: Player, session: SessionViewModel | undefined, isPlain: boolean): string {
+function titleOf(player: Player, { id, session }: Selection, isPlain: boolean): string {
+  // A live page may not know the copies of a session that exists.
+  if (player.live && id !== "") return `Session ${player.nameOf(id)}`;
   if (!session) return player.isBlind ? "Session" : "No session";
   return isPlain ? `${userOf(player, session)}'s session` : `Session ${player.nameOf(session.id)}`;
 }
@@ -189,7 +191,7 @@ function Fingerprints(properties: {
         {columns.map((copy) => (
           <td key={copy.node} class="fingerprint">
             {(isHeld(copy) && session.copies.get(copy.node)) ||
-              (copy.status === "unknown" ? "unknown" : "nothing")}
+              (copy.status === "unknown" || copy.status === "unreachable" ? "unknown" : "nothing")}
           </td>
         ))}
       </tr>

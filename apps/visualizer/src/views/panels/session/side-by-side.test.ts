@@ -7,13 +7,13 @@ test("both sides of a partition face each other, and still do when it is healed"
   const painter = new Painter();
   const mesh = scenario({ nodes: 4, seed: 1, record: (fact) => painter.receive(fact) });
   mesh.settle();
-  const whole = facing(painter.paint(), []);
+  const whole = facing(painter.paint());
   expect(whole).toEqual(["n1", "n2"]);
   mesh.partition(["n1", "n2", "n4"], ["n3"]).run("1s");
-  const parted = facing(painter.paint(), whole);
+  const parted = facing(painter.paint());
   expect(parted).toEqual(["n1", "n3"]);
   mesh.heal().settle();
-  expect(facing(painter.paint(), parted)).toEqual(parted);
+  expect(facing(painter.paint())).toEqual(parted);
 });
 
 test("the node at which a promise broke is always shown", () => {

@@ -1,35 +1,34 @@
 /** Chooses the copies of a session to show side by side by default: those that may differ. */
 import { failureSite } from "../../../model/failure-site.js";
 import type { Mark, ViewModel } from "../../../model/view-model.js";
-import { sidesOf } from "../../parts/chapter.js";
+import { upNodes } from "../../../sources/moment.js";
 
 const COLUMNS_MAX = 3;
 const LIVE_COLUMNS_MAX = 8;
 
 /**
- * One running node from each side of a partition. The choice stays until the sides change. `own` is the
- * node that runs in this page, if any.
+ * Two nodes, from different sides of the current or the latest partition. A side shows a node that
+ * takes changes, if it has one. `own` is the node that runs in this page, if any.
  */
-export function facing(
-  viewModel: ViewModel,
-  before: readonly string[],
-  own?: string,
-): readonly string[] {
-  const running = [...viewModel.nodes.values()].filter(({ state }) => state !== "down");
-  const all = (running.length > 0 ? running : [...viewModel.nodes.values()]).map(
-    ({ name }) => name,
-  );
-  const names = [...all.filter((name) => name === own), ...all.filter((name) => name !== own)];
-  const sides = sidesOf(viewModel);
-  const sideOf = (node: string | undefined): number =>
-    sides.findIndex((side) => node !== undefined && side.includes(node));
-  const [one, other] = before;
-  const areThere = before.length > 1 && before.every((node) => names.includes(node));
-  if (areThere && (sides.length < 2 || sideOf(one) !== sideOf(other))) return before;
-  if (sides.length < 2) return names.slice(0, 2);
-  const first = names.find((name) => sideOf(name) >= 0);
-  const second = names.find((name) => sideOf(name) >= 0 && sideOf(name) !== sideOf(first));
-  return names.filter((name) => name === first || name === second);
+export function facing({ nodes, partition }: ViewModel, own?: string): readonly string[] {
+  const up = [...nodes.values()].filter(({ state }) => state !== "down");
+  const names = (up.length > 0 ? up : [...nodes.values()])
+    .map(({ name }) => name)
+    .toSorted((a, b) => Number(b === own) - Number(a === own));
+  const isActive = (name: string): boolean => nodes.get(name)?.state !== "paused";
+  const speakers = (partition?.sides ?? []).flatMap((side) => {
+    const members = names.filter((name) => side.includes(name));
+    return members.find(isActive) ?? members[0] ?? [];
+  });
+  const pair = [...new Set([...names.filter((name) => speakers.includes(name)), ...names])];
+  return names.filter((name) => pair.indexOf(name) < 2);
+}
+
+/** As many nodes as fit, and among them those that face each other. */
+export function widely(viewModel: ViewModel, countMax: number): readonly string[] {
+  const up = upNodes(viewModel).map(({ name }) => name);
+  const shown = [...new Set([...facing(viewModel), ...up])].slice(0, countMax);
+  return up.filter((name) => shown.includes(name));
 }
 
 /** All nodes of a live cluster. If they are too many, those that run come first. */

@@ -1,0 +1,139 @@
+/** The live page on sidecars with more sessions than they list. Its panels must say the same. */
+import type { Page } from "playwright-core";
+import { describe, expect, test } from "vitest";
+import { freePort, whenOver } from "../../../kit/index.js";
+import { TcpLink } from "../../../kit/networks/tcp-link.js";
+import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { BUILT, type Sidecar, startSidecar } from "../../../kit/sidecars/sidecars.js";
+import { hasChromium, launchChromium } from "./chromium.js";
+
+const SOON = { timeout: 40_000 };
+const TOKEN = "a+token+as+base64/writes+it=";
+const SESSIONS = 10_000;
+
+/** Three sidecars, each with a link before its admin server. Through a tunnel, the page reads a. */
+async function startSite(isDirect: boolean) {
+  const sidecars: Sidecar[] = [];
+  const links: TcpLink[] = [];
+  for (const node of ["a", "b", "c"]) {
+    const port = await freePort();
+    const link = await TcpLink.open(port);
+    whenOver(() => link.close());
+    const admin = { port, token: TOKEN, ...(isDirect && { url: `http://127.0.0.1:${link.port}` }) };
+    const seeds = sidecars.map(({ mesh }) => mesh);
+    const config = { node, secret: "5f1c".repeat(16), listen: { port: 0 }, seeds, admin };
+    const sidecar = await startSidecar(config, BUILT);
+    whenOver(() => sidecar.stop());
+    sidecars.push(sidecar);
+    links.push(link);
+  }
+  const redis = await RespConnection.open(sidecars[0]!.address);
+  whenOver(() => redis.close());
+  for (let first = 0; first < SESSIONS; first += 500) {
+    const pairs = Array.from({ length: 500 }, (_, at) => [`session:${first + at}`, "tea"]);
+    await redis.call("MSET", ...pairs.flat());
+  }
+  const browser = await launchChromium();
+  whenOver(() => browser.close());
+  const page = await browser.newPage({ viewport: { width: 390, height: 844 } });
+  await page.goto(`http://127.0.0.1:${links[0]!.port}/visualizer/?details#token=${TOKEN}`);
+  await textOf(page, ".member-table").toMatch(/(\b10,?000\b[^]*){3}/);
+  return { page, redis, sidecars, links };
+}
+
+const textOf = (page: Page, selector: string) =>
+  expect.poll(() => page.locator(selector).innerText(), SOON);
+
+async function search(page: Page, text: string): Promise<void> {
+  await page.getByRole("searchbox").fill(text);
+  await page.getByRole("button", { name: "Find session" }).click();
+}
+
+/** The cells of a row of the session's table. */
+const rowOf = (page: Page, name: string) =>
+  expect.poll(
+    () => page.locator(`.copies tr:has(> th:text-is("${name}")) td`).allInnerTexts(),
+    SOON,
+  );
+
+const HASH = expect.stringMatching(/^-?\w+\.-?\w+$/);
+const ANSWER = ".session-search ul";
+
+describe.skipIf(!hasChromium)("the live page of a large cluster", { timeout: 360_000 }, () => {
+  test.each([
+    ["directly", true],
+    ["through a tunnel", false],
+  ])("follows a session that has not changed to its end, %s", async (_how, isDirect) => {
+    const { page, redis } = await startSite(isDirect);
+    await textOf(page, ".matrix > header p").toMatch(/^10000 sessions; \d+ shown/);
+    await search(page, "session:4321");
+    await textOf(page, ANSWER).toMatch(/Found 1 live session[^]*a: live, b: live, c: live/);
+    await rowOf(page, "hash").toEqual([HASH, HASH, HASH]);
+    await textOf(page, ".verdict").toBe("same everywhere");
+    const shortId = await page.locator(`${ANSWER} .link`).innerText();
+    await textOf(page, "#session-title").toBe(`Session ${shortId}`);
+
+    const others = Array.from({ length: 6 }, (_, at) => `c${at}=${"x".repeat(4_000)}`).join("; ");
+    for (const [text, answer] of [
+      ["   ", "Enter a cookie"],
+      [shortId, "Found 1 live session"],
+      [others, "too long"],
+      [`${others}; sid=session:4321-and-no-more`, "too long"],
+      ["AbCd_123", "short id"],
+      ["an-invented-cookie-0123456789", "No session was found"],
+    ] as const) {
+      await search(page, text);
+      await textOf(page, ANSWER).toContain(answer);
+      if (text !== shortId) await textOf(page, ".session").toContain(answer);
+    }
+    await redis.call("SET", "a-key-as-long-as-an-id", "tea");
+    await search(page, `${others}; sid=a-key-as-long-as-an-id`);
+    await textOf(page, ANSWER).toContain("Found 1 live session");
+
+    await redis.call("DEL", "a-key-as-long-as-an-id");
+    await textOf(page, ANSWER).toMatch(/was ended[^]*a: deleted, b: deleted, c: deleted/);
+    await textOf(page, ".session .fate").toContain("was ended");
+    await redis.call("DEL", "session:7");
+    await search(page, "session:7");
+    await textOf(page, ANSWER).toContain("was ended");
+    await rowOf(page, "state").toEqual(["deleted", "deleted", "deleted"]);
+  });
+
+  test("tells a node that does not answer the page from one that has died", async () => {
+    const { page, sidecars, links } = await startSite(true);
+    const placeOfBox = () => page.evaluate(`document.querySelector("[type=search]").offsetTop`);
+    const place = await placeOfBox();
+    const nodeC = (state: string) => page.getByRole("button", { name: `c, ${state}` });
+    await search(page, "session:4321");
+    await textOf(page, ".agreement").toContain("Sessions are safe");
+
+    links[2]!.close();
+    await nodeC("no answer").waitFor(SOON);
+    expect(await nodeC("no answer").getAttribute("data-state")).toBe("running");
+    await textOf(page, ".world > header p").toBe("3 nodes");
+    await rowOf(page, "hash").toEqual([HASH, HASH, HASH]);
+    await links[2]!.listen();
+    await nodeC("running").waitFor(SOON);
+
+    links[2]!.cut();
+    await nodeC("no answer").waitFor(SOON);
+    await search(page, "session:99");
+    await textOf(page, ANSWER).toContain("a: live, b: live, c: live");
+    links[2]!.heal();
+    await nodeC("running").waitFor(SOON);
+    await rowOf(page, "hash").toEqual([HASH, HASH, HASH]);
+
+    await sidecars[2]!.stop();
+    await nodeC("out of reach").waitFor(SOON);
+    await page.locator(".alarms li").first().waitFor(SOON);
+    await textOf(page, ".agreement").toContain("The copies on c are unknown.");
+    await rowOf(page, "hash").toEqual([HASH, HASH, "unknown"]);
+    await textOf(page, ".verdict").toBe("unknown on some nodes");
+    await textOf(page, ANSWER).toContain("c: no answer");
+    await page.getByLabel("table").check();
+    await textOf(page, ".matrix tbody").not.toContain("all nodes");
+    expect(await placeOfBox()).toBe(place);
+    await page.getByRole("searchbox").clear();
+    await textOf(page, ANSWER).toBe("");
+  });
+});
