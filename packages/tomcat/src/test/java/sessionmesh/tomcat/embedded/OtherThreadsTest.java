@@ -244,7 +244,7 @@ class OtherThreadsTest {
     first.set(user, "x", 1);
     Scopes scopes = new Scopes();
     Server restarted = startWith(scopes);
-    Patience.untilEquals(List.of(user.id()), () -> new ArrayList<>(restarted.live));
+    Patience.until("it has preloaded the session", () -> Watcher.hasCopy(restarted, user.id()));
     Browser guest = new Browser();
     restarted.set(guest, "x", 1);
     String id = guest.id();
