@@ -25,8 +25,8 @@ export const CRAWLER_CANARIES: readonly Canary[] = [
   ]),
   canary("unused-with-data", "a session that began with data counts as unused", [
     `${SESSIONS}/write-session.ts`,
-    "isExempt(name) || isEmpty(content)",
-    "true",
+    "!isEmpty(content)",
+    "false",
   ]),
   canary("impatient-room", "a full node ends an unused session within its first day", [
     `${CORE}/budgets/unused-search.ts`,
