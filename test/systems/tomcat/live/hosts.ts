@@ -160,7 +160,8 @@ export class Hosts {
       host.upload(await this.#archiveOf(version));
       host.write("/etc/systemd/system/tomcat.service", ARCHIVE_UNIT);
       await host.run(`mkdir /opt/tomcat; cd /opt/tomcat; chmod a+x /root
-        tar --strip-components 1 -xf /tmp/tomcat-${version}.tar.gz; rm -r webapps/*; mkdir -p conf/Catalina/localhost
+        tar --strip-components 1 -xf /tmp/tomcat-${version}.tar.gz; rm -r webapps/*
+        mkdir -p conf/Catalina/localhost
         chmod -R a+rX .; chown -R tomcat: logs temp work webapps`);
     }
     const live = join(this.#scratch.path, version?.startsWith("9") ? "9" : "10");
