@@ -224,6 +224,8 @@ describe.skipIf(whyNot)("a site with users", { timeout: 15 * MINUTES }, () => {
       outputs.push(await site.try(REMOVE));
       expect(exitsOf(outputs), outputs.join("\n")).toEqual([130, 0]);
       expectShown("TOMCAT-MAINTENANCE", "Remove session-mesh", outputs[1]!);
+      for (const command of ["roll systemctl restart tomcat10", "deploy shop-1.war"])
+        expect(await site.try(`session-mesh ${command}`)).toMatch(/^exit 1.*own Manager back/s);
       expect(await comesBack()).toBe("1");
       expect(await harm()).toEqual(NO_HARM);
 

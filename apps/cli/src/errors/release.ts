@@ -64,6 +64,10 @@ export const RELEASE_ERRORS = {
     problem: "This release of {app} has no MeshManager, so it cannot read any shared session.",
     remedy: "Run `session-mesh tomcat install`, or remove the application's own Manager.",
   },
+  SM_RELEASE_DURING_REMOVAL: {
+    problem: "This Tomcat has its own Manager back, so a deploy would log its users out.",
+    remedy: "Finish `session-mesh remove`, or connect it again with `session-mesh setup`.",
+  },
   SM_RELEASE_UNCHECKED: {
     problem: "Cannot check the release ({reason}).",
     remedy: "Remove that cause, and try again.",

@@ -112,6 +112,13 @@ test("a hidden drain stops a roll before its first host", async () => {
   expect(await run()).toMatch(/^lock, stop: b has many users, and a has had none/);
 });
 
+test("a roll refuses during a removal, whose own restart does not", async () => {
+  const facts = [CHECKED, `${CHECKED} manager=own`];
+  expect(await openSite(facts).run()).toMatch(/^lock, stop: Tomcat on b has its own Manager back/);
+  world.log = [];
+  expect(await openSite(facts, {}, { work: "restart", plain: new Set() }).run()).toBe(both(6));
+});
+
 describe("the pause", () => {
   const SLOW = `${IDLE} checks=regular checkIntervalMs=10000`;
   const restart = (host: FakeHost): void => void (host.tomcat = `200 ${IDLE}`);

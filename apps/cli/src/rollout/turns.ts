@@ -18,6 +18,9 @@ import type { HostState } from "./web-probe.js";
 const AVOIDED_SECONDS_MIN = 12;
 const AVOIDED_SECONDS_MAX = 62;
 
+const removalText = ({ host }: HostState): string =>
+  `Tomcat on ${host} has its own Manager back, so a restart would log its users out. Finish the removal with session-mesh remove, or connect the site again with session-mesh setup.`;
+
 /** The work on one host. `skipped` means that it had nothing to do there, so no pause follows. */
 type Act = (
   host: Host,
@@ -56,6 +59,8 @@ export class Turns {
     const states = this.#judgesSite()
       ? await this.watch.requireClearance(first, later)
       : await this.#survey.askAll();
+    const leaving = !this.#rules.plain && states.find(({ all }) => all.hasOwnManager);
+    if (leaving) this.watch.report({ weight: "risk", id: "removal", text: removalText(leaving) });
     const finding = await this.#proxies.check(this.#named(names), states);
     if (finding) this.watch.report(finding);
     this.#intervalsMs.push(...states.map(({ main }) => main.checkIntervalMs));
@@ -119,6 +124,7 @@ export class Turns {
     if (await isUsed()) return;
     const left = AVOIDED_SECONDS_MAX - AVOIDED_SECONDS_MIN;
     step(`waiting up to ${left} s more for its first user`);
-    await retry(isUsed, left);
+    // With sticky sessions, a quiet site may have no new user for it.
+    if (!(await retry(isUsed, left))) step("has had no user yet, which is normal on a quiet site");
   }
 }

@@ -9,6 +9,8 @@ export const ROLL_HEADER = "session-mesh-roll";
 export interface RollFacts extends Traffic, Pick<Server, "checks" | "checker" | "balancer"> {
   /** Differs for each running Tomcat. A jar of 0.20 does not tell it. */
   readonly server: string | undefined;
+  /** A removal has given it its own Manager back, so a restart logs its users out. */
+  readonly hasOwnManager: boolean;
   /** The sidecar and the number of its peers. Tomcat tells them only while it is ready. */
   readonly node: string | undefined;
   readonly peers: number | undefined;
@@ -29,6 +31,7 @@ export function readRollFacts(header: string): RollFacts {
     balancer: BALANCER_VERDICTS.find((each) => all("balancer").includes(each)),
     checker: CHECKERS.find((each) => all("checker").includes(each)),
     server: all("server")[0],
+    hasOwnManager: all("manager").includes("own"),
     node: all("node")[0],
     peers: all("peers").map(Number)[0],
     applications: { serving: all("serving"), starting: all("starting"), failed: all("failed") },
