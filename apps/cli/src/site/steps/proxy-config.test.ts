@@ -21,6 +21,7 @@ test.each([
   ["unknown", "ProxyPass / http://127.0.0.1:3000/"],
   ["unknown", "ProxyPass / ${TOMCAT}/"],
   ["unknown", JK],
+  ["unknown", `<Location /jk-status>\n  JkMount jk-status\n</Location>\n${JK}`],
 ])("%s: %s", async (leads, text) => {
   expect(await leadsOf(text, [8_080, 8_009], isOwn)).toBe(leads);
 });

@@ -46,9 +46,9 @@ function targetsIn(statement: string): Target[] {
   });
 }
 
-/** mod_jk's workers, which count only if some path is mounted. */
+/** mod_jk's workers, which count only if a path is mounted, beside its own two status pages. */
 function workersIn(statements: readonly string[]): Target[] {
-  if (!statements.some((each) => /^\s*JkMount/i.test(each))) return [];
+  if (!statements.some((each) => /^\s*JkMount(?!.*\bjk-(status|manager)\b)/i.test(each))) return [];
   const text = statements.join("\n");
   const values = new Map(
     [...text.matchAll(/\bworker\.([\w-]+\.(?:host|port))\s*=\s*(\S+)/g)].map(([, key, value]) => [
