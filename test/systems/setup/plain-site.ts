@@ -41,7 +41,7 @@ const FILES = `find /etc/apache2 /etc/tomcat10 /var/lib/tomcat10/lib /opt/tomcat
 
 /** The blocks of indented lines that a command has printed for HAProxy. */
 export const blocksIn = (output: string): string[] =>
-  output.replaceAll("\r", "").match(/(?<=\n\n)(  \S.*\n)+/g) ?? [];
+  output.replaceAll("\r", "").match(/(?<=\n\n)( {2,}\S.*\n)+/g) ?? [];
 
 /** Debian's Tomcat, moved to a folder and a unit like those of Apache's archive. */
 export const USE_ARCHIVE = `
