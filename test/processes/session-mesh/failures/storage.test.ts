@@ -1,5 +1,5 @@
 /** Failures of a storage that the calls in this thread do not show. */
-import { mkdirSync, renameSync, rmSync } from "node:fs";
+import { renameSync } from "node:fs";
 import { join } from "node:path";
 import { createMemoryStorage } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
@@ -11,9 +11,7 @@ test("a write is rejected when lmdb's thread cannot open the file, and a restart
   const storage = await createLmdbStorage({ dataDir }).open();
   const file = join(dataDir, "sessions.mdb");
   renameSync(file, `${file}.moved`);
-  mkdirSync(file);
-  await expect(storage.setManifest(Uint8Array.of(1))).rejects.toThrow(/directory/);
-  rmSync(file, { recursive: true });
+  await expect(storage.setManifest(Uint8Array.of(1))).rejects.toThrow(/no such file/);
   renameSync(`${file}.moved`, file);
   await storage.close();
   const reopened = await createLmdbStorage({ dataDir }).open();

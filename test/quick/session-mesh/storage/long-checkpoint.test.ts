@@ -32,7 +32,7 @@ class TimedDisk implements SessionStorage {
       records: () => [],
       write,
       get journal() {
-        return { of: open, read: () => new Uint8Array(), write };
+        return { of: open, read: () => new Uint8Array(), write, loaded: () => {} };
       },
       close: async () => {},
     };

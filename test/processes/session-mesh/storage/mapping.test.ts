@@ -1,0 +1,72 @@
+/** LMDB's mapping counts as resident memory, so the store is closed when it is not needed. */
+import { existsSync, readFileSync, realpathSync, rmSync, truncateSync } from "node:fs";
+import { join } from "node:path";
+import type { SessionId } from "session-mesh";
+import { createLmdbStorage } from "session-mesh/lmdb";
+import { describe, expect, test } from "vitest";
+import { startNode, tempFolder, until, whenOver } from "../../../kit/index.js";
+
+const storeIn = (dataDir: string) => join(realpathSync(dataDir), "sessions.mdb");
+
+const isMapped = (dataDir: string) =>
+  readFileSync("/proc/self/maps", "utf8").includes(`${storeIn(dataDir)}\n`);
+
+function batchOf(count: number, byte: number) {
+  const session = (i: number) => `session-${i}` as SessionId;
+  const bytes = new Uint8Array(4_200).fill(byte);
+  const puts = Array.from({ length: count }, (_, i) => ({ session: session(i), bytes }));
+  return { puts, removals: [] };
+}
+
+/** Storage whose records a node has loaded. */
+async function loaded() {
+  const dataDir = tempFolder();
+  const open = await createLmdbStorage({ dataDir }).open();
+  whenOver(() => open.close());
+  open.journal?.loaded();
+  return { dataDir, open };
+}
+
+// Only Linux lists a process's mappings in a file.
+describe.runIf(process.platform === "linux")("the store", () => {
+  test("keeps no page resident that a node has read at its start", async () => {
+    const dataDir = tempFolder();
+    const first = await startNode({ storage: createLmdbStorage({ dataDir }) });
+    const sessions = Array.from({ length: 500 }, () => first.sessions.create());
+    for (const session of sessions) Object.assign(session.value, { text: "x".repeat(4_000) });
+    await Promise.all(sessions.map((session) => session.commit()));
+    await first.close();
+
+    const mesh = await startNode({ storage: createLmdbStorage({ dataDir }) });
+    const residentKiB = () => {
+      const [, own = ""] = readFileSync("/proc/self/smaps", "utf8").split(`${storeIn(dataDir)}\n`);
+      return Number(/^Rss: +(\d+)/m.exec(own)?.[1] ?? 0);
+    };
+    await until("less than half of the records is resident", () => residentKiB() < 1_000);
+    expect(mesh.sessions.open(sessions[0]!.id).status).toBe("found");
+  });
+
+  test("is unmapped after many records, and takes further writes and reads", async () => {
+    const { dataDir, open } = await loaded();
+    for (const byte of [1, 2, 3]) {
+      await open.write(batchOf(200, byte));
+      expect(isMapped(dataDir)).toBe(true);
+      await open.write(batchOf(200, byte));
+      await until("the store is unmapped", () => !isMapped(dataDir));
+    }
+    expect(Array.from(open.records(), ({ bytes }) => bytes[0])).toEqual(Array(200).fill(3));
+  });
+
+  test.each([
+    { fault: "deleted", cause: rmSync },
+    { fault: "emptied", cause: truncateSync },
+  ])("P10: is not created anew if it is $fault while it is closed", async ({ cause }) => {
+    const { dataDir, open } = await loaded();
+    await open.write(batchOf(300, 1));
+    await until("the store is unmapped", () => !isMapped(dataDir));
+    const file = storeIn(dataDir);
+    cause(file);
+    await expect(open.write(batchOf(1, 2))).rejects.toThrow(/was deleted or unmounted; restart/);
+    expect(existsSync(file) ? readFileSync(file).length : 0).toBe(0);
+  });
+});
