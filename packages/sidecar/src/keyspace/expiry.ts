@@ -17,6 +17,12 @@ const STEPS_PER_TTL = 20;
 /** The largest such step. */
 const STEP_MS_MAX: Millis = 60_000;
 
+/**
+ * The largest step of an app server's session: all that P4 allows for Tomcat's usual 30 minutes.
+ * It blurs the last access time, so the jar's `LocalSession` has this bound too.
+ */
+const SESSION_STEP_MS_MAX: Millis = 90_000;
+
 /** With an absolute expiry time, `idleMs` is kept if it exceeds the TTL by at most this factor. */
 const SLACK = 1.1;
 
@@ -55,7 +61,8 @@ export function expiryChange(
   }
   const { atMs } = expiry;
   const ttlMs = Math.max(1, expiry.ttlMs);
-  const stepMs = Math.min(STEP_MS_MAX, Math.floor(ttlMs / STEPS_PER_TTL));
+  const stepMsMax = expiry.isAtLeast === true ? SESSION_STEP_MS_MAX : STEP_MS_MAX;
+  const stepMs = Math.min(stepMsMax, Math.floor(ttlMs / STEPS_PER_TTL));
   // The session's last access is rounded separately, so the session can expire before the key.
   const isAlreadyCovered = copy?.idleMs === ttlMs && Math.min(endMs ?? 0, copy.expiresAtMs) >= atMs;
   if (expiry.isAtLeast === true)

@@ -3,6 +3,7 @@ import { createMemoryStorage, type Mesh, type MeshOptions, type SessionId } from
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { Gate, startCluster, stopDate, type TestCluster } from "../../../../test/kit/index.js";
 import { largeDisk } from "../../../../test/kit/nodes/large-disk.js";
+import type { Copy } from "./expiry.js";
 import { Keyspace, type KeyspaceOptions } from "./keyspace.js";
 import { LOGIN_PATH } from "./logins.js";
 import type { MeshKey } from "./mesh-key.js";
@@ -358,6 +359,32 @@ describe("P4: the idle time", () => {
       await clock.advance(TTL_MS * 1.25);
       await a.save({ n: "1" }, { mode });
       expect(fieldsOf(await a.load())).toEqual(fields);
+    },
+  );
+
+  test.each([0, 20_000, 45_000, 70_000])(
+    "of 30 minutes is renewed once in 90 s, and ends at most 5 %% late (from %i ms on)",
+    async (fromMs) => {
+      const ttlMs = 1_800_000;
+      const { clock, a, b } = await start(2);
+      await a.save({ user: "ada" }, { mode: "create", ttlMs });
+      await clock.advance(100_000 + fromMs);
+      const [session] = (await a.load()).version.split(":") as [SessionId];
+      const copyOn = ({ mesh }: typeof a) => mesh.records.get(session, "envelope") as Copy;
+      const ends = new Set<number | undefined>();
+      for (const sidecar of [a, b, a, b, a, b, a, b, a, b]) {
+        const usedAtMs = clock.now();
+        await sidecar.load({ isTouch: true });
+        await clock.advance(17_000);
+        const { exactEndMs, expiresAtMs } = copyOn(sidecar === a ? b : a);
+        ends.add(exactEndMs);
+        const livesMs = Math.min(exactEndMs!, expiresAtMs) - usedAtMs;
+        expect(livesMs).toBeGreaterThanOrEqual(ttlMs);
+        expect(livesMs).toBeLessThanOrEqual(ttlMs * 1.05);
+      }
+      expect(ends.size).toBe(2);
+      await clock.advance(ttlMs * 1.05 - 17_000);
+      for (const sidecar of [a, b]) expect((await sidecar.load()).status).toBe("expired");
     },
   );
 
