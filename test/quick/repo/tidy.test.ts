@@ -194,9 +194,7 @@ describe("documents", () => {
 
   test("are all linked from the index", () => {
     const index = readFileSync(join(ROOT, "docs/README.md"), "utf8");
-    const pages = sources(".md")
-      .filter(({ text }) => !/^# .+ has moved$/m.test(text))
-      .flatMap(({ path }) => /^docs\/(.+\/.+)/.exec(path)?.[1] ?? []);
+    const pages = sources(".md").flatMap(({ path }) => /^docs\/(.+\/.+)/.exec(path)?.[1] ?? []);
     expect(pages.length).toBeGreaterThan(20);
     expect(pages.filter((page) => !index.includes(`](${page})`))).toEqual([]);
   });

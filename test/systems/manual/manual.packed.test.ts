@@ -53,10 +53,7 @@ describe.skipIf(!hasChromium)("the manual's site", { timeout: TIMEOUT_MS }, () =
 
     const links = page.locator(".VPSidebar a");
     const sidebar = await links.evaluateAll((all) => all.map((a) => a.getAttribute("href")));
-    // A page that only forwards the links of an earlier release is not listed.
-    const manual = files
-      .filter((file) => /^docs\/.+\/.+\.md$/.test(file))
-      .filter((file) => !/^# .+ has moved$/m.test(readFileSync(join(ROOT, file), "utf8")));
+    const manual = files.filter((file) => /^docs\/.+\/.+\.md$/.test(file));
     const paths = manual.map((file) => `/project/${file.replace(/md$/, "html")}`);
     expect(sidebar).toEqual(expect.arrayContaining(paths));
 

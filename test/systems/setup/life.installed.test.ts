@@ -17,10 +17,7 @@ import { Sockets } from "./sockets.js";
 const USERS = 100;
 const SETUP = "session-mesh setup web1 web2";
 const REMOVE = "session-mesh remove";
-const [BACKEND = ""] = blocksOf(
-  sectionOf("docs/reference/TOMCAT-SETUP.md", "The optional health check"),
-  "haproxy",
-);
+const [BACKEND = ""] = blocksOf(sectionOf("docs/guides/PROXIES.md", "The health check"), "haproxy");
 const CHECK = BACKEND.replace(/^ *(backend|cookie|server) .*\n/gm, "");
 
 /** Debian's two admin applications, which have a context file each. */

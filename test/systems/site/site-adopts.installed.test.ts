@@ -32,7 +32,7 @@ const [HELD_RESTART = ""] = blocks(LIVE, HELD_STEP);
 
 const RESTART_STEP = "7. Restart a Tomcat, and stay logged in";
 const [RESTART = ""] = blocks("TOMCAT-BY-HAND", RESTART_STEP);
-const [DEPLOY = ""] = blocks("TOMCAT", "4. Deploy a WAR");
+const [DEPLOY = ""] = blocks("TOMCAT", "3. Deploy a WAR");
 
 const LOGIN = new URLSearchParams({ action: "login", user: "ada", password: "demo" });
 
@@ -156,7 +156,7 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
 
     for (const server of [one, two]) await server.run("cp shop-2.war shop.war");
     copyFileSync(join(site.folder, "shop-2.war"), join(site.folder, "shop.war"));
-    for (const output of await site.run(DEPLOY)) expectShown("TOMCAT", "4. Deploy a WAR", output);
+    for (const output of await site.run(DEPLOY)) expectShown("TOMCAT", "3. Deploy a WAR", output);
     expect(await page()).toMatch(/Logged in as ada.*in your cart: 1 .*Served by web\d/s);
     await submit(new URLSearchParams({ action: "logout" }));
     expect(await page()).toMatch(/Log in.*in your cart: 0 /s);

@@ -7,7 +7,9 @@ import { SITE_FILE } from "../host/layout.js";
 import { loadSite, type Site } from "../rollout/site-file.js";
 import { quoted } from "../rollout/ssh.js";
 
-const HEADER = "# From `session-mesh setup`. Its names are in docs/reference/TOMCAT-RELEASES.md.\n";
+/** Begins the file in every version, so that `remove` knows which files it may delete. */
+const MARK = "# From `session-mesh setup`.";
+const HEADER = `${MARK} Its names are in docs/guides/TOMCAT-DEPLOYS.md#the-site-file\n`;
 
 const NAMES = ["hosts", "app", "site", "port", "proxy", "sudo", "tomcat", "wait"] as const;
 
@@ -59,6 +61,6 @@ export function saveSite(site: Site): string {
 
 /** A file that the administrator has written stays. */
 export function forgetSite(): void {
-  if (process.getuid?.() === 0 && existsSync(SITE_FILE) && savedText().startsWith(HEADER))
+  if (process.getuid?.() === 0 && existsSync(SITE_FILE) && savedText().startsWith(MARK))
     rmSync(SITE_FILE);
 }

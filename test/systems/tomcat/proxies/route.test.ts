@@ -139,7 +139,7 @@ describe.skipIf(missingProxy)("the readiness route behind a proxy", { timeout: 6
   test("nginx passes on only the route with the printed lines, which the manual shows", async () => {
     const { port, arrivalOf, passedOn } = await startConnector();
     const lines = nginxLines(connector("http", port)).join("\n");
-    const section = sectionOf("docs/reference/TOMCAT-SETUP.md", "The optional health check");
+    const section = sectionOf("docs/guides/PROXIES.md", "The health check");
     expect(blocksOf(section, "nginx")).toEqual([`${lines.replace(`:${port}`, ":8080")}\n`]);
     const nginx = await serveNginx((address) => `server { listen ${address}; ${lines} }`);
     expect(await arrivalOf(nginx, `${READY}?app=/shop`)).toContain(`GET ${READY}?app=/shop `);

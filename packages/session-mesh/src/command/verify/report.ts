@@ -11,7 +11,7 @@ const INCIDENTS_MAX = 100;
 const INCIDENT_GAP_MS: Millis = 2_000;
 
 const ONLY_GET =
-  "Only GET was sent. If your balancer repeats a failed GET, forms can have failed unseen: see docs/reference/TOMCAT-RELEASES.md#forms";
+  "Only GET was sent. If your balancer repeats a failed GET, forms can have failed unseen: see docs/reference/CLI.md#forms";
 
 interface Incident extends Anomaly {
   readonly from: Date;
