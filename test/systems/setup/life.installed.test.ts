@@ -78,7 +78,7 @@ async function harm(): Promise<ReturnType<Crowd["takeHarm"]>> {
 /** Kills the step on that machine as soon as its Tomcat is stopping. */
 const killStepInStop = (machine: SystemdServer): Promise<string> =>
   machine.run(
-    `until [ "$(systemctl is-active tomcat10)" != active ]; do sleep 0.05; done; ${KILL_STEP}`,
+    `until [ "$(systemctl is-active tomcat10)" != active ]; do sleep 0.5; done; ${KILL_STEP}`,
   );
 
 describe.skipIf(whyNot)("a site with users", { timeout: 15 * MINUTES }, () => {
