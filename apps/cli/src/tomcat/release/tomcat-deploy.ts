@@ -8,7 +8,7 @@ import { catchInterrupts } from "../../host/interrupts.js";
 import { setupError } from "../../host/setup-error.js";
 import type { Situation } from "../clearance/clearance.js";
 import { deploysInPlace, situationOf } from "../clearance/servers.js";
-import { liveStateOf } from "../live/state.js";
+import { changeOf } from "../install/instance-records.js";
 import { appBasesOf, type Application, findApplication } from "../local/application.js";
 import { check, type CheckFlags, report, whyUnchecked } from "./check.js";
 import type { RestorableFile } from "./restorable-file.js";
@@ -112,7 +112,7 @@ async function requirePossible(
   layout: Layout,
   flags: DeployFlags,
 ): Promise<AppStatus> {
-  if (!flags.force && liveStateOf(app.tomcat.base) === "leaving")
+  if (!flags.force && changeOf(app.tomcat.base) === "leaving")
     throw setupError("SM_RELEASE_DURING_REMOVAL", {});
   const appStatus = await askAppStatus(app);
   refuseImpossible(app, appStatus, flags);
