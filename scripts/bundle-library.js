@@ -51,8 +51,11 @@ const YJS_OF_APP = {
   },
 };
 
-/** yjs warns an app that loads two copies of it, since these cannot work together. This one never meets the app's. */
-const YJS_MARK = ["__ $YJS$ __", "__ session-mesh yjs __"];
+/**
+ * yjs warns if another copy has left its mark in the process. Core's copy shares no document with
+ * any other, so it gets a mark of its own. A process can have both our builds, and each has a copy.
+ */
+const YJS_MARK = ['"__ $YJS$ __"', 'Symbol("session-mesh yjs")'];
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 if (!process.argv.includes("--force") && existsSync("packages/core/node_modules")) process.exit(0);
