@@ -2,11 +2,12 @@
  * Serves a session's document to y-websocket's provider. Each socket has its own `Y.Doc`, so a bad
  * update harms no other. Each update is committed at once, so a socket has nothing unsaved.
  */
-import type { Bytes } from "@session-mesh/core";
+import type { Bytes, Millis } from "@session-mesh/core";
 import * as Y from "yjs";
 import { logLine } from "../messages/log-lines.js";
 import type { Mesh } from "../node/mesh.js";
 import { requireMesh } from "../node/require-mesh.js";
+import { after } from "../runtime/timers.js";
 import type { SessionValue } from "../sessions/baseline.js";
 import type { SessionHandle } from "../sessions/session-handle.js";
 import type { WatchEvent } from "../sessions/session-watchers.js";
@@ -47,6 +48,9 @@ const OPEN = 1;
 const SERVICE_RESTART = 1012;
 /** The provider does not reconnect after a code from 4400 to 4499. */
 const REFUSED = 4000;
+
+/** A client that does not confirm a close is dropped, or it would hold the app's `server.close`. */
+const CLOSE_MS_MAX: Millis = 500;
 
 /** A client that reads more slowly is dropped. It catches up when it reconnects. */
 const BUFFERED_BYTES_MAX: Bytes = 4 * UPDATE_BYTES_MAX;
@@ -111,7 +115,7 @@ class DocConnection {
   #onEvent(event: WatchEvent): void {
     if (event === "changed") this.#attempt(() => void this.#read());
     else if (event === "ended") this.#refuse(new DocError("gone"));
-    else this.#socket.close(SERVICE_RESTART, "stopping");
+    else this.#close(SERVICE_RESTART, "stopping");
   }
 
   #onMessage(message: Uint8Array): void {
@@ -149,8 +153,13 @@ class DocConnection {
   }
 
   #refuse({ status, reason }: DocError): void {
+    this.#close(REFUSED + status, reason);
+  }
+
+  #close(code: number, reason: string): void {
     this.#unwatch?.();
-    this.#socket.close(REFUSED + status, reason);
+    this.#socket.close(code, reason);
+    after(CLOSE_MS_MAX, () => this.#socket.terminate());
   }
 
   /** The body follows its length, which has seven bits in each byte. */

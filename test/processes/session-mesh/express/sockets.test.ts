@@ -12,6 +12,7 @@ import { ROOT } from "../../../kit/sources.js";
 const ADDITIONS = `
 import { drainOnSignal, readiness } from "session-mesh";
 drainOnSignal(mesh, server, { readinessDelayMs: 0 });
+process.on("SIGTERM", () => new Promise((closed) => server.close(closed)));
 app.get("/readyz", readiness(mesh));
 app.post("/empty", (req, res) => { delete req.session.cart; res.end(); });
 app.post("/forget", (req, res) => { delete req.session.passport; res.end(); });
@@ -83,7 +84,12 @@ async function openSockets(origin: string, { cookieHeader: cookie }: Browser) {
     }),
     once(socket, "close").then(([code]) => code as number),
   ]);
-  return { client: clients[1], ends };
+  /** As on a laptop that has gone to sleep, the WebSockets answer nothing any more. */
+  const silence = (): void => {
+    socket.pause();
+    (Reflect.get(clients[1].io.engine.transport, "ws") as WebSocket).pause();
+  };
+  return { client: clients[1], ends, silence };
 }
 
 test("sockets follow changes and logouts on another server, and do not delay a stop", async () => {
@@ -105,10 +111,11 @@ test("sockets follow changes and logouts on another server, and do not delay a s
   expect(await second.ends).toEqual(["stays closed", "stays closed", 4401]);
 
   const third = await openSockets(b.origin, await logIn(a.origin));
+  (await openSockets(b.origin, await logIn(a.origin))).silence();
   const startMs = performance.now();
   expect(await b.program.stop("SIGTERM")).toBe(0);
-  // A socket that held the stop would use up the 20 s that requests get.
+  // A socket that held the app's `server.close` would use up the 20 s that requests get.
   expect(performance.now() - startMs).toBeLessThan(10_000);
   expect(await third.ends).toEqual(["reconnects", "reconnects", 1012]);
-  expect(b.program.output).not.toContain("SM_SAVE_INTO_DELETED");
+  expect(b.program.output).not.toMatch(/SM_SAVE_INTO_DELETED|SM_SHUTDOWN_WORK_CUT_OFF/);
 }, 120_000);

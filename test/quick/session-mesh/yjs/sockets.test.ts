@@ -4,7 +4,7 @@ import { clearDoc, type ServeDocOptions, sessionDoc } from "session-mesh/yjs";
 import { expect, test } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
-import { type App, opened, startApps, until } from "../../../kit/index.js";
+import { type App, opened, startApps, until, whenOver } from "../../../kit/index.js";
 import { type Job, Jobs, serveSockets, socketUrlOf, Tab, textOf } from "./doc-site.js";
 
 async function start(allow: ServeDocOptions["allow"] = ({ user }) => user !== undefined) {
@@ -133,4 +133,16 @@ test("a stopping node tells the tab to reconnect", async () => {
   const tab = await open(b);
   await b.mesh.close();
   expect([await codeOf(tab), tab.provider.shouldConnect]).toEqual([1012, true]);
+});
+
+test("a stopping node drops a tab that has gone silent", async () => {
+  const { b, id, room } = await start();
+  const socket = new WebSocket(`${socketUrlOf(b, id)}/${room}`);
+  whenOver(() => socket.terminate());
+  await once(socket, "message");
+  socket.pause();
+  await b.mesh.close();
+  b.server.close();
+  // Without help, ws would wait for 30 s.
+  await once(b.server, "close", { signal: AbortSignal.timeout(10_000) });
 });
