@@ -75,6 +75,7 @@ export class DocLog {
     // Deletions always pass, so that a document that a merge has made too large can be cut down.
     const isInsertion = hasUnstored || Y.parseUpdateMeta(change).from.size > 0;
     if (isInsertion && !this.#fits(list)) throw new DocError("too-large");
+    list.requireSpaceOnNode();
     const hasOlder = records.length < list.records.length;
     const isSnapshot = hasUnstored || hasOlder || takeSnapshotTurn(list, change);
     const record = isSnapshot

@@ -91,6 +91,15 @@ export class RecordList {
     return sum <= ALL_BYTES_MAX;
   }
 
+  /** Throws if the node refuses growth. It would refuse the whole commit, with its attributes. */
+  requireSpaceOnNode(): void {
+    const isFull = this.node.runtime.run(
+      (replica) =>
+        replica.fill.sessionsBytesMax >= 1 && replica.refusalOfReplacement() === "sessionsBytesMax",
+    );
+    if (isFull) throw new DocError("unavailable");
+  }
+
   append(record: Uint8Array): void {
     ((this.#baseline.documents ??= {})[this.#key] ??= []).push(record);
   }

@@ -62,7 +62,10 @@ export function mergeUpdate(
 export function clearDoc(session: DocSession, name: string): void {
   const list = writableList(session, name);
   const record = recordOf(list.generation + 1, 1, EMPTY_UPDATE);
-  if (!list.records.length && !list.hasSpaceFor(record.length)) throw new DocError("too-large");
+  if (list.records.length === 0) {
+    if (!list.hasSpaceFor(record.length)) throw new DocError("too-large");
+    list.requireSpaceOnNode();
+  }
   list.replaceAll(record);
 }
 

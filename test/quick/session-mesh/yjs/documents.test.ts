@@ -1,4 +1,5 @@
 /** `sessionDoc`, `clearDoc` and `mergeUpdate`. Each adapter's own tests are in session.suite.ts. */
+import { randomBytes } from "node:crypto";
 import fc from "fast-check";
 import { clearDoc, DocError, mergeUpdate, sessionDoc } from "session-mesh/yjs";
 import { expect, test } from "vitest";
@@ -127,6 +128,20 @@ test("a too large edit throws, and the request's other writes are saved", async 
     textOf(session).insert(4, " too");
   });
   expect([await read(b), await run(b, ({ views }) => views)]).toEqual(["kept too", 1]);
+});
+
+test("an edit on a full node throws, and the request's other writes are saved", async () => {
+  const { a, run, read } = await start({ mesh: { limits: { sessionsBytesMax: 64 * KIB } } });
+  await run(a, (session) => ((session.views = 1), textOf(session).insert(0, "kept")));
+  await run(a, (session) => (session.n = randomBytes(100 * KIB)));
+  await run(a, (session) => {
+    session.views = 2;
+    expect(() => textOf(session).insert(0, "more")).toThrow("SM_DOC_UNAVAILABLE");
+    expect(() => clearDoc(session, "absent")).toThrow("SM_DOC_UNAVAILABLE");
+  });
+  expect([await read(a), await run(a, ({ views }) => views)]).toEqual(["kept", 2]);
+  await run(a, (session) => clearDoc(session, "d"));
+  expect(await read(a)).toBe("");
 });
 
 test("a document that a merge has made too large can be cut down", async () => {
