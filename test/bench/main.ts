@@ -10,6 +10,7 @@ import { eventsBench } from "./events.bench.js";
 import { type Column, COLUMNS } from "./events/columns.js";
 import { expiryBench } from "./expiry.bench.js";
 import { fullBench } from "./full.bench.js";
+import { expressEventsBench } from "./express-events.bench.js";
 import { expressBench, listBench, youngBench } from "./express.bench.js";
 import { idleBench } from "./idle.bench.js";
 import { keysBench } from "./keys.bench.js";
@@ -47,6 +48,7 @@ const published: Record<string, Part> = {
       () => eventsBench(manager, sized(36)),
     ]),
   ),
+  "express-events": async (redis) => (redis ? expressEventsBench(sized(36)) : []),
   tomcat: () => tomcatBench(crowd()),
   spring: async (redis) => (redis ? springBench(crowd(), redis) : []),
   "tomcat-start": () => tomcatStartBench(crowd()),

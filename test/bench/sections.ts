@@ -1,6 +1,7 @@
 /** The sections of Benchmarks whose tables are made from saved runs, and how they are rewritten. */
 import { COLUMNS } from "./events/columns.js";
 import { eventsTable } from "./events/table.js";
+import { expressEventsTable } from "./express-events.bench.js";
 import { figure, markdownTable, middle, type Run, tableOf } from "./runs.js";
 
 export interface Section {
@@ -98,6 +99,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     ...withTable("What users notice", eventsTable),
     parts: Object.keys(COLUMNS).map((manager) => `events-${manager}`),
   },
+  "express-events": withTable("What users of Express notice", expressEventsTable),
   tomcat: withTable("Tomcat", tableOf),
   spring: withTable("Spring Boot", tableOf),
   "tomcat-start": withTable("A fresh start", startTable),

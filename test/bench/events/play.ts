@@ -93,7 +93,7 @@ async function openSite(column: Column, webapps: Webapps, parent: string, reaper
 async function play(event: SiteEvent, operator: Operator, userCount: number): Promise<Counts> {
   const startMs = performance.now();
   await inTime(operator.untilWell());
-  const users = new Users(operator.site.haproxy.url, userCount, event.doClicksOverlap === true);
+  const users = new Users(operator.site.haproxy.url, userCount, event);
   await inTime(users.arrive());
   await operator.store?.afterLogins?.();
   users.start();

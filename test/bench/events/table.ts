@@ -12,6 +12,7 @@ const ANOMALIES: readonly (readonly [keyof Anomalies, one: string, many: string]
   ["loggedOut", "user logged out", "users logged out"],
   ["lost", "change lost", "changes lost"],
   ["undone", "logout undone", "logouts undone"],
+  ["wrongTotals", "wrong total", "wrong totals"],
 ];
 
 export function resultsOf(column: Column, played: Played): Result[] {
@@ -31,7 +32,7 @@ export function eventsTable(runs: readonly Run[]): string {
     runs.filter(({ results }) => results[0]?.cells?.[0] === COLUMNS[column]);
   const columns = (Object.keys(COLUMNS) as Column[]).filter((each) => runsOf(each).length > 0);
   const cell = (event: SiteEvent, column: Column): string =>
-    applies(event, column) ? anomaliesOf(event, runsOf(column)) : "has no store";
+    applies(event, column) ? anomaliesOf(event.title, column, runsOf(column)) : "has no store";
   return markdownTable([
     ["event", ...columns.map((column) => COLUMNS[column])],
     ...EVENTS.map((event) => [event.title, ...columns.map((column) => cell(event, column))]),
@@ -39,17 +40,19 @@ export function eventsTable(runs: readonly Run[]): string {
 }
 
 /** Says so if some of these runs could not play the event. */
-function anomaliesOf({ title }: SiteEvent, runs: readonly Run[]): string {
+export function anomaliesOf(title: string, column: Column, runs: readonly Run[]): string {
   const countsOf = (kind: keyof Anomalies): number[] =>
     runs
       .flatMap(({ results }) => results)
-      .filter(({ cells }) => cells?.[1] === title && cells[2] === kind)
+      .filter(
+        ({ cells }) => cells?.[0] === COLUMNS[column] && cells[1] === title && cells[2] === kind,
+      )
       .map(({ ours }) => ours);
   const playedCount = countsOf("failed").length;
   if (playedCount === 0) return "not measured";
   const anomalies = ANOMALIES.flatMap(([kind, one, many]) => {
     const [least, most] = [Math.min(...countsOf(kind)), Math.max(...countsOf(kind))];
-    if (most === 0) return [];
+    if (most <= 0) return [];
     return `${least === most ? most : `${least}–${most}`} ${most === 1 ? one : many}`;
   });
   const note = playedCount < runs.length ? ` (${playedCount} of ${runs.length} runs)` : "";

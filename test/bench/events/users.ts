@@ -13,6 +13,8 @@ export interface Anomalies {
   lost: number;
   /** Users who were logged in again after their logout. */
   undone: number;
+  /** Pages whose stored total was not that of their cart. */
+  wrongTotals: number;
   /** The longest time in which no page loaded within `OUTAGE_MS`, if it was that long. */
   outageSeconds: number;
 }
@@ -20,6 +22,22 @@ export interface Anomalies {
 export interface Counts extends Anomalies {
   requests: number;
   additions: number;
+}
+
+export interface Habits {
+  /** Each shopper's addition is slow, and a second one begins during it. */
+  readonly doClicksOverlap?: true;
+  /** Each leaver logs out during a slow addition. */
+  readonly doLogoutsOverlap?: true;
+  /** Only the last page of each user is checked. */
+  readonly viewsOnlyAtEnd?: true;
+}
+
+/** Each item adds 1 to the total, if the shop stores one. */
+interface Page {
+  readonly user: string | null;
+  readonly cart: readonly string[];
+  readonly total?: number;
 }
 
 /** All add items until `turn`. Then a reader only views pages, and a leaver logs out first. */
@@ -82,13 +100,14 @@ class User {
   async view(): Promise<void> {
     const answer = this.#state === "gone" ? undefined : await this.#ask("/peek");
     if (!answer) return;
-    const { user, cart } = JSON.parse(answer.text) as { user: string | null; cart: string[] };
+    const { user, cart, total = cart.length } = JSON.parse(answer.text) as Page;
     if (user === null) return this.#meetLoginPage();
     if (this.#state === "out") {
       this.counts.undone += 1;
       this.#state = "gone";
       return;
     }
+    if (total !== cart.length) this.counts.wrongTotals += 1;
     const kept = this.#cart.filter((item) => cart.includes(item));
     this.counts.lost += this.#cart.length - kept.length;
     this.#cart = kept;
@@ -127,6 +146,7 @@ export class Users {
     loggedOut: 0,
     lost: 0,
     undone: 0,
+    wrongTotals: 0,
     outageSeconds: 0,
     requests: 0,
     additions: 0,
@@ -134,17 +154,16 @@ export class Users {
   /** The failed requests by path and status. */
   readonly failures: Record<string, number> = {};
   readonly #all: readonly User[];
-  readonly #doOverlap: boolean;
+  readonly #habits: Habits;
   #loops: Promise<void>[] = [];
   #areClicking = false;
   #hasTurned = false;
   #lastPageAtMs = 0;
 
-  /** With `doOverlap`, each shopper's addition is slow, and a second one begins during it. */
-  constructor(url: string, count: number, doOverlap: boolean) {
+  constructor(url: string, count: number, habits: Habits = {}) {
     const newUser = () => new User(url, this.counts, this.failures, () => this.#endSilence());
     this.#all = Array.from({ length: count }, newUser);
-    this.#doOverlap = doOverlap;
+    this.#habits = habits;
   }
 
   /** They log in one by one, so that the balancer gives each Tomcat half of each role. */
@@ -193,7 +212,8 @@ export class Users {
 
   async #click(user: User, at: number): Promise<void> {
     const role = ROLES[at % ROLES.length];
-    const doesOverlap = this.#doOverlap && role === "shopper";
+    const { doClicksOverlap, doLogoutsOverlap, viewsOnlyAtEnd } = this.#habits;
+    const doesOverlap = doClicksOverlap && role === "shopper";
     const slowPage = SLOW_PAGES[Math.floor(at / (2 * ROLES.length)) % SLOW_PAGES.length];
     await sleep(((doesOverlap ? SLOW_MS : THINK_MS) * at) / this.#all.length);
     while (this.#areClicking) {
@@ -203,8 +223,10 @@ export class Users {
         continue;
       }
       if (role === "shopper" || !this.#hasTurned) await user.add();
-      else if (role === "leaver") await user.logOut();
-      await user.view();
+      else if (role === "leaver" && doLogoutsOverlap) {
+        await Promise.all([user.add(slowPage), sleep(SECOND_CLICK_MS).then(() => user.logOut())]);
+      } else if (role === "leaver") await user.logOut();
+      if (!viewsOnlyAtEnd) await user.view();
       await sleep(THINK_MS);
     }
   }

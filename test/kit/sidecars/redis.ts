@@ -10,7 +10,7 @@ import { freePort } from "../networks/ports.js";
 export interface RedisServer {
   readonly url: string;
   readonly pid: number;
-  stop(): Promise<void>;
+  stop(signal?: NodeJS.Signals): Promise<void>;
 }
 
 /** Starts a server without persistence; undefined where redis-server is not installed. */
@@ -31,8 +31,8 @@ export async function startRedis(...more: string[]): Promise<RedisServer | undef
   return {
     url: `redis://127.0.0.1:${port}`,
     pid: server.pid as number,
-    stop: () => {
-      server.kill();
+    stop: (signal) => {
+      server.kill(signal);
       return ended;
     },
   };

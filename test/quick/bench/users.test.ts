@@ -28,7 +28,7 @@ async function startShop() {
 
 test("each user who is logged out, loses a change or is logged in again counts once", async () => {
   const shop = await startShop();
-  const users = new Users(shop.url, 3, false);
+  const users = new Users(shop.url, 3);
   await users.arrive();
   const turned = users.turn();
   users.start();
@@ -45,7 +45,7 @@ test("each user who is logged out, loses a change or is logged in again counts o
 
 test("an error page counts as a failed request, and not as a logout", async () => {
   const shop = await startShop();
-  const users = new Users(shop.url, 1, false);
+  const users = new Users(shop.url, 1);
   await users.arrive();
   shop.isDown = true;
   await users.leave();
@@ -54,7 +54,7 @@ test("an error page counts as a failed request, and not as a logout", async () =
 
 test("a long time without a page is an outage, but only while the users click", async () => {
   const shop = await startShop();
-  const users = new Users(shop.url, 1, false);
+  const users = new Users(shop.url, 1);
   await users.arrive();
   const now = performance.now.bind(performance);
   let skippedMs = 0;
