@@ -27,26 +27,41 @@ export const OURS = "session-mesh";
 /** The chart's two columns. */
 export const FIGURES = ["median latency", "processor time"] as const;
 
-/** The columns of the events' table that the README has room for. */
-const EVENT_COLUMNS = [
-  "event",
-  "session-mesh",
-  "sticky sessions alone",
-  "synchronous DeltaManager",
-  "shared directory",
-  "Redis",
-];
+/** The part of a table in Benchmarks that the README has room for. */
+interface Excerpt {
+  readonly heading: string;
+  /** The README's name for the first column. */
+  readonly title: string;
+  readonly columns: readonly string[];
+  /** The beginnings of its rows. */
+  readonly rows: readonly string[];
+}
 
-/** The beginnings of its rows. */
-const EVENT_ROWS = [
-  "a rolling deploy",
-  "a deploy while clicks overlap",
-  "a deploy that adds a method",
-  "one whole machine dies",
-  "the session store dies",
-  "a network partition",
-  "a power failure",
-];
+const TOMCAT_EVENTS: Excerpt = {
+  heading: "What users notice",
+  title: "on two Tomcats",
+  columns: [OURS, "sticky sessions alone", "synchronous DeltaManager", "Redis"],
+  rows: [
+    "a rolling deploy",
+    "a deploy while clicks overlap",
+    "a killed Tomcat",
+    "the session store dies",
+    "a network partition",
+    "a power failure",
+  ],
+};
+
+const EXPRESS_EVENTS: Excerpt = {
+  heading: "What users of Express notice",
+  title: "on three Express servers",
+  columns: [OURS, "connect-redis"],
+  rows: [
+    "two tabs add to a cart,",
+    "two tabs add to a cart with a stored total",
+    "the session store dies",
+    "a partition in which",
+  ],
+};
 
 type Row = Readonly<Record<string, string>>;
 
@@ -101,43 +116,51 @@ export function runsOfCosts(): string {
 
 type Figure = readonly [wordsBefore: string, form: RegExp, text: string];
 
-const NUMBER = /[\d,]+/;
 const MEMORY = /[\d,]+ MiB/;
 
 /** Returns the README with the current figures. */
 export function withFigures(readme = readFileSync(README, "utf8")): string {
-  const capacity = (column: string) => cell(BENCHMARKS, "A fresh start", "the median", column);
-  const memory = (row: string, column: string) => cell(SIZING, "Sizing", row, column);
-  const [runs = ""] =
-    /(?<=^\*Measured in )[^,]+/m.exec(sectionOf(BENCHMARKS, "What users notice")) ?? [];
+  const memory = (column: string) => cell(SIZING, "Sizing", "10,000 of 4 KB, 150", column);
+  const [caption = ""] =
+    /(?<=^\*Measured in ).*(?=\.\*$)/m.exec(sectionOf(BENCHMARKS, TOMCAT_EVENTS.heading)) ?? [];
   return filledIn(readme, [
-    ["| event |", /.*(?:\n\|.*)*/, eventsTable().slice("| event | ".length)],
-    ["met this harm in", /[^.,:]*runs?/, runs],
-    ["Tomcats serve", NUMBER, capacity("session-mesh")],
-    ["on two cores, and", NUMBER, capacity("synchronous DeltaManager")],
-    ["a sidecar peaks at", MEMORY, memory("10,000 of 4 KB, at full speed", "sidecar")],
-    ["where Redis takes", MEMORY, memory("10,000 of 4 KB, 150", "Redis")],
+    tableOf(TOMCAT_EVENTS),
+    tableOf(EXPRESS_EVENTS),
+    ["users noticed in", /.*?(?=\. )/, caption],
+    ["on two cores serve", /\d+ to \d+/, capacityRange()],
+    ["#sizing) needs", MEMORY, memory("sidecar")],
+    ["where Redis takes", MEMORY, memory("Redis")],
   ]);
+}
+
+/** The lowest and the highest capacity under any load, in percent of DeltaManager's. */
+function capacityRange(): string {
+  const clicks = (text = ""): number => Number(text.replaceAll(",", ""));
+  const percents = ["A fresh start", "A peak, and a large attribute"]
+    .flatMap((heading) => rowsOf(BENCHMARKS, heading))
+    .filter((row) => "capacity, in clicks a second" in row)
+    .map((row) => Math.round((100 * clicks(row[OURS])) / clicks(row["synchronous DeltaManager"])));
+  return `${Math.min(...percents)} to ${Math.max(...percents)}`;
 }
 
 /** Each figure is found by the words before it. */
 function filledIn(page: string, figures: readonly Figure[]): string {
   return figures.reduce((text, [words, form, figure]) => {
-    const place = new RegExp(`(?<=${words.replaceAll("|", "\\|")} )${form.source}`);
+    const place = new RegExp(`(?<=${words.replaceAll(/[|)]/g, "\\$&")} )${form.source}`);
     if (!place.test(text)) throw new Error(`The page has no figure after "${words}".`);
     return text.replace(place, figure);
   }, page);
 }
 
-function eventsTable(): string {
-  const line = (cells: readonly (string | undefined)[]): string => `| ${cells.join(" | ")} |`;
-  return [
-    line(EVENT_COLUMNS),
-    `|${"---|".repeat(EVENT_COLUMNS.length)}`,
-    ...EVENT_ROWS.map((row) =>
-      line(EVENT_COLUMNS.map((column) => cell(BENCHMARKS, "What users notice", row, column))),
-    ),
-  ].join("\n");
+function tableOf({ heading, title, columns, rows }: Excerpt): Figure {
+  const line = (cells: readonly string[]): string => `${cells.join(" | ")} |`;
+  const names = ["event", ...columns];
+  const table = [
+    line(columns),
+    `|${"---|".repeat(names.length)}`,
+    ...rows.map((row) => `| ${line(names.map((name) => cell(BENCHMARKS, heading, row, name)))}`),
+  ];
+  return [`| ${title} |`, /.*(?:\n\|.*)*/, table.join("\n")];
 }
 
 /** The one cell below a heading whose row, joined by commas, and column begin with these words. */
