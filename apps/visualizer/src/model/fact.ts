@@ -10,6 +10,7 @@ export type StreamEvent =
   | Forgetting
   | Unread
   | Unlisted
+  | Counted
   | Loading
   | Compared
   | FoundCopies
@@ -47,8 +48,13 @@ interface Unread {
 interface Unlisted {
   readonly type: "node-unlisted";
   readonly node: string;
-  /** How many it holds now. Over WebRTC, the page cannot ask. */
-  readonly sessionCount?: number;
+}
+
+/** A node has reported how many live sessions it holds. Over WebRTC, the page cannot ask. */
+interface Counted {
+  readonly type: "node-counted";
+  readonly node: string;
+  readonly sessionCount: number;
 }
 
 /** A live node's status says whether it is still fetching the sessions. */

@@ -76,8 +76,10 @@ export class MeshScene {
       case "node-forgotten":
         return this.#forget(fact.node);
       case "node-unlisted":
-        this.#node(fact.node).sessionCount = fact.sessionCount;
         return this.#know(fact.node, "changed");
+      case "node-counted":
+        this.#node(fact.node).sessionCount = fact.sessionCount;
+        return;
       case "copies-compared":
         return this.#answered(fact.peers);
       case "node-draining":
@@ -236,6 +238,7 @@ export class MeshScene {
       link.isOpen = link.opened[0] + link.opened[1] > 0;
     }
     node.isSilent = true;
+    node.sessionCount = undefined;
     node.isAsked = false;
     node.isLoading = false;
     this.#know(name, "none");

@@ -120,7 +120,7 @@ export class SessionScene {
     }
   }
 
-  /** Takes the copies of the nodes that the page cannot read. Silence makes them unknown again. */
+  /** Takes the copies that the page has not heard of. Those of a silent node become unknown. */
   compared(fact: Compared & { readonly atMs: Millis }, nodes: ViewModel["nodes"]): void {
     const { atMs, node, peers, sessions } = fact;
     const unread = [...nodes.values()].flatMap(({ name, known }) => (known === "none" ? name : []));
@@ -128,9 +128,14 @@ export class SessionScene {
     for (const { id, own, theirs, unequal } of sessions) {
       const record = this.#own(id) ?? this.#begin(id, atMs);
       // The node's own events are newer, if there were any.
-      if (!record.copies.has(node) && record.end !== "expiry") record.copies.set(node, own);
+      const isUntold = (name: string) => !record.copies.has(name) && record.end !== "expiry";
+      if (isUntold(node)) record.copies.set(node, own);
       for (const [index, peer] of peers.entries()) {
         if (unread.includes(peer)) record.copies.set(peer, theirs[index]);
+        else if (nodes.get(peer)?.known === "changed" && isUntold(peer)) {
+          // A peer that has dropped an expired session a moment earlier counts as equal.
+          record.copies.set(peer, unequal.includes(peer) ? theirs[index] : own);
+        }
       }
       record.unequal = unequal;
       this.#compare(id, atMs);

@@ -16,7 +16,7 @@ export interface NodeViewModel {
   readonly writers: readonly number[];
   /** Which of its sessions the page knows. Of a node that only its peers report on: none. */
   readonly known: "all" | "changed" | "none";
-  /** How many sessions it holds, if it does not list them. */
+  /** How many live sessions it has reported last. */
   readonly sessionCount?: number | undefined;
   /** The page has tried to read it, and has got no answer. */
   readonly isSilent?: boolean;
@@ -135,6 +135,16 @@ export function heldSessions({ sessions, nodes }: ViewModel): SessionViewModel[]
   return [...sessions.values()].filter(({ copies }) =>
     heard.some(({ name }) => (copies.get(name) ?? "destroyed") !== "destroyed"),
   );
+}
+
+/**
+ * The largest count of live sessions that a running node has reported. A fingerprint does not show
+ * that a key is deleted or a session has expired, so the page may hold more.
+ */
+export function reportedCount({ nodes }: ViewModel): number | undefined {
+  const running = [...nodes.values()].filter(({ state }) => state !== "down");
+  const counts = running.flatMap(({ sessionCount }) => sessionCount ?? []);
+  return counts.length > 0 ? Math.max(...counts) : undefined;
 }
 
 /** A label on the timeline. */

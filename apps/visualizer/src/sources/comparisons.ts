@@ -1,4 +1,4 @@
-/** Has one node compare the sessions on the screen with the peers that the page cannot read. */
+/** Has one node compare the sessions on the screen with its peers, which may not tell the page. */
 import type { EventBody, SessionDescription } from "@session-mesh/core";
 import type { Compared } from "../model/fact.js";
 import { fingerhashOf } from "../model/view-model.js";

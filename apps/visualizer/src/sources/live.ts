@@ -193,7 +193,8 @@ class Live implements Source {
   #note(streamEvent: StreamEvent): void {
     switch (streamEvent.type) {
       case "node-started":
-        return void this.#unread.delete(streamEvent.node);
+        this.#unread.delete(streamEvent.node);
+        return this.#comparisons.repeat();
       case "node-unread":
         this.#unread.add(streamEvent.node);
         this.#paused.delete(streamEvent.node);
@@ -245,8 +246,10 @@ class Live implements Source {
 
   async #compare(): Promise<void> {
     const from = [...this.#nodes.values()].find(({ status }) => status);
-    const readsAll = this.#health.members.every(({ status, state }) => status || state === "left");
-    const compared = from && !readsAll && (await this.#comparisons.next(from, this.#access));
+    const knowsAll = this.#health.members.every(
+      ({ status, state }) => status?.held || state === "left",
+    );
+    const compared = from && !knowsAll && (await this.#comparisons.next(from, this.#access));
     if (compared) this.#emit(compared);
   }
 

@@ -146,9 +146,9 @@ export class WatchedNode {
       const isCurrent = this.status === before && peerEventCount === this.#peerEventCount;
       if (!isCurrent) return;
       this.#take({ ...before, ...fresh, report });
-      if (!before.held) {
-        const sessionCount = sessionCountOf({ ...fresh, report });
-        this.#listener.emit({ type: "node-unlisted", node: before.node, sessionCount });
+      const sessionCount = sessionCountOf({ ...fresh, report });
+      if (sessionCount !== before.report?.sessions) {
+        this.#listener.emit({ type: "node-counted", node: before.node, sessionCount });
       }
       // A node that had no peer to fetch from emits no event when it is ready.
       if (isLoading(before) && !isLoading(fresh)) {

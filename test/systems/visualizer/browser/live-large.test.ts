@@ -1,7 +1,8 @@
 /** The live page on sidecars with more sessions than they list. Its panels must say the same. */
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { freePort, whenOver } from "../../../kit/index.js";
+import { freePort, runNode, whenOver } from "../../../kit/index.js";
 import { TcpLink } from "../../../kit/networks/tcp-link.js";
 import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { BUILT, type Sidecar, startSidecar } from "../../../kit/sidecars/sidecars.js";
@@ -10,16 +11,18 @@ import { hasChromium, launchChromium } from "./chromium.js";
 const SOON = { timeout: 40_000 };
 const TOKEN = "a+token+as+base64/writes+it=";
 const SESSIONS = 10_000;
+const STALL_MS = 1_500;
 
 /** Three sidecars, each with a link before its admin server. Through a tunnel, the page reads a. */
-async function startSite(isDirect: boolean) {
+async function startSite(isDirect: boolean, tokenOfC = TOKEN) {
   const sidecars: Sidecar[] = [];
   const links: TcpLink[] = [];
   for (const node of ["a", "b", "c"]) {
     const port = await freePort();
     const link = await TcpLink.open(port);
     whenOver(() => link.close());
-    const admin = { port, token: TOKEN, ...(isDirect && { url: `http://127.0.0.1:${link.port}` }) };
+    const token = node === "c" ? tokenOfC : TOKEN;
+    const admin = { port, token, ...(isDirect && { url: `http://127.0.0.1:${link.port}` }) };
     const seeds = sidecars.map(({ mesh }) => mesh);
     const config = { node, secret: "5f1c".repeat(16), listen: { port: 0 }, seeds, admin };
     const sidecar = await startSidecar(config, BUILT);
@@ -97,6 +100,74 @@ describe.skipIf(!hasChromium)("the live page of a large cluster", { timeout: 360
     await search(page, "session:7");
     await textOf(page, ANSWER).toContain("was ended");
     await rowOf(page, "state").toEqual(["deleted", "deleted", "deleted"]);
+  });
+
+  test("compares sessions that do not change on nodes that it reads directly", async () => {
+    const { page, links } = await startSite(true);
+    const expectCompared = async (): Promise<void> => {
+      await textOf(page, ".matrix > header p").toBe(
+        "10000 sessions; 200 shown, equal on all nodes",
+      );
+      await textOf(page, ".agreement").toContain("3 nodes hold equal copies of the 200 sessions");
+      await rowOf(page, "hash").toEqual([HASH, HASH, HASH]);
+    };
+    await expectCompared();
+    links[2]!.close();
+    await page.getByRole("button", { name: "c, no answer" }).waitFor(SOON);
+    await expectCompared();
+    await links[2]!.listen();
+    await page.getByRole("button", { name: "c, running" }).waitFor(SOON);
+    await expectCompared();
+  });
+
+  test("draws a node with another token as running without an answer", async () => {
+    const { page } = await startSite(true, "the-token-that-only-c-accepts");
+    const nodeC = page.getByRole("button", { name: "c, no answer" });
+    await nodeC.waitFor(SOON);
+    expect(await nodeC.getAttribute("data-state")).toBe("running");
+    await textOf(page, ".world .legend").toBe("Connected: a, b, c");
+    await textOf(page, ".sentence").toMatch(/^No problem found: 3 /);
+    await search(page, "session:99");
+    await textOf(page, ANSWER).toContain("a: live, b: live, c: live");
+    await rowOf(page, "hash").toEqual([HASH, HASH, HASH]);
+    await textOf(page, ".verdict").toBe("same everywhere");
+  });
+
+  test("blames no node for a logout on a busy cluster, and neither does `sessions`", async () => {
+    const startedAtMs = Date.now();
+    const { page, redis, sidecars, links } = await startSite(false);
+    const answerOfCommand = async (key: string): Promise<string> => {
+      const command = runNode([...BUILT, "sessions", "--stdin", `127.0.0.1:${links[0]!.port}`], {
+        env: { SESSION_MESH_ADMIN_TOKEN: TOKEN },
+        stdio: "pipe",
+      });
+      command.child.stdin?.end(key);
+      await command.exited;
+      return command.stdout + command.stderr;
+    };
+    // A node that gets no processor for a moment postdates the logouts that have waited for it.
+    await redis.call("MESH.SAVE", "ada", "600000", "create", "SET", "1", "user", "ada");
+    process.kill(sidecars[0]!.pid, "SIGSTOP");
+    const loggedOut = redis.call("MESH.DESTROY", "ada");
+    await sleep(STALL_MS);
+    process.kill(sidecars[0]!.pid, "SIGCONT");
+    await loggedOut;
+
+    await textOf(page, ".sentence").toMatch(/^No problem found: 3 /);
+    await search(page, "ada");
+    await textOf(page, ANSWER).toContain("a: ended, b: ended, c: ended");
+    await textOf(page, ".session .fate").toContain("was ended");
+    for (const answer of [
+      await page.locator(ANSWER).innerText(),
+      await page.locator(".session .fate").innerText(),
+      await answerOfCommand("ada"),
+    ]) {
+      expect(answer).toMatch(/between about .* and now\. The exact time is not stored\./);
+      expect(answer).not.toContain("away");
+      const [, earliest = ""] = /between about (\S+ \S+)/.exec(answer) ?? [];
+      // The text has whole seconds.
+      expect(Date.parse(earliest)).toBeGreaterThan(startedAtMs - 1_000);
+    }
   });
 
   test("tells a node that does not answer the page from one that has died", async () => {

@@ -93,6 +93,37 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 180_000 }, () => {
     },
   );
 
+  test("counts no deleted key as a session, like the table of nodes", async () => {
+    const { page, redis } = await startSite("nothing");
+    const connection = await RespConnection.open({ port: redis });
+    whenOver(() => connection.close());
+    await connection.call("MSET", "ada", "coffee", "bob", "tea", "eve", "figs");
+    await textOf(page, ".matrix > header p").toBe("3 sessions, equal on all nodes");
+    await connection.call("DEL", "eve");
+    await textOf(page, '.members tr:first-child [data-title="SESSIONS"]').toBe("2");
+    await textOf(page, ".matrix > header p").toBe("2 sessions, equal on all nodes");
+    await textOf(page, ".agreement").toContain("equal copies of 2 sessions");
+  });
+
+  test("shows a session again when a search without a result is emptied", async () => {
+    const { page, redis } = await startSite("nothing");
+    const connection = await RespConnection.open({ port: redis });
+    whenOver(() => connection.close());
+    await connection.call("SET", "ada", "coffee");
+    await page.getByRole("searchbox").fill("an-invented-cookie-0123456789");
+    await page.getByRole("button", { name: "Find session" }).click();
+    await textOf(page, ".session").toContain("No session was found");
+    await page.getByRole("searchbox").clear();
+    await textOf(page, ".session > header").toContain("same everywhere");
+  });
+
+  test("has one word for a node that has shut down, in the mesh and in a session", async () => {
+    const { page, sidecars } = await startSite("nothing");
+    await sidecars[2]!.stop("SIGTERM");
+    await page.getByRole("button", { name: "c, shut down" }).waitFor(SOON);
+    await textOf(page, ".copies").toContain("shut down");
+  });
+
   test("shows a session on all nodes, returns from a pause, and knows nothing without its token", async () => {
     const { page, url, redis } = await startSite("nothing");
     const connection = await RespConnection.open({ port: redis });

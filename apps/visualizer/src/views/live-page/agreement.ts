@@ -7,6 +7,7 @@ import {
   isInTransit,
   isUnheard,
   type NodeViewModel,
+  reportedCount,
   type ViewModel,
 } from "../../model/view-model.js";
 import { sidesOf } from "../../model/sides.js";
@@ -39,7 +40,8 @@ export function agreementOf(viewModel: ViewModel, health?: Pick<Health, "members
   ).length;
   const isAll =
     equal + divergedCount >= held.length && heard.every(({ known }) => known !== "changed");
-  const which = isAll ? sessionsText(equal) : `the ${sessionsText(equal)} compared so far`;
+  const counted = sessionsText(Math.min(equal, reportedCount(viewModel) ?? equal));
+  const which = isAll ? counted : `the ${counted} compared so far`;
   const moving = divergedCount > 0 ? ` Writes to ${divergedCount} more are on their way.` : "";
   const agreeing = `${namesOf(heard)} hold equal copies of ${which}.${moving}`;
   const isLasting = nowMs - divergedSinceMs >= LASTING_MS;

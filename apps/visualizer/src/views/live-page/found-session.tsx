@@ -40,6 +40,7 @@ export function FoundSession({ player, selection, search }: Properties): preact.
   const lookup = found && "node" in found ? found : undefined;
   const fate = fateIn(lookup, id);
   const stateOf = ({ node, status }: CopyLook): string | undefined => {
+    if (player.viewModel.nodes.get(node)?.hasLeft && status === "unreachable") return "shut down";
     const state = lookup && fate && stateOn(lookup, node, fate);
     if (state && !["live", "no answer"].includes(state) && status !== "found") return state;
     // Events and hashes do not tell a logout from a new id, or from a copy that is missing.

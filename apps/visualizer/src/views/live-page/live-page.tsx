@@ -89,7 +89,7 @@ function useSearch(player: Player, selection: Selection) {
   const ask = (asked?: Query): void => {
     setQuery(asked);
     setOpen(false);
-    if (!asked) return;
+    if (!asked) return selection.open(selection.id || undefined);
     // The nodes answer for the present, so all panels have to show it.
     player.returnToPresent();
     selection.open("");

@@ -7,7 +7,7 @@ import {
   isCopyKnown,
   isInTransit,
   isUnheard,
-  type NodeViewModel,
+  reportedCount,
   type ViewModel,
   type SessionViewModel,
 } from "../../../model/view-model.js";
@@ -117,7 +117,7 @@ function summaryOf({ viewModel, isBlind }: Player): string {
   const divergedCount = held.filter(({ isDiverged }) => isDiverged).length;
   const running = [...nodes.values()].filter(({ state }) => state !== "down");
   if (running.length === 0) return "no node runs";
-  const all = countText(held.length, running);
+  const all = countText(viewModel, held.length, divergedCount);
   if (held.length === 0 && running.some(({ known }) => known === "changed")) return all;
   if (divergedCount > 0) return `${all}, ${divergedCount} diverged`;
   const unheard = [...nodes.values()].filter(isUnheard).map(({ name }) => name);
@@ -134,10 +134,13 @@ function summaryOf({ viewModel, isBlind }: Player): string {
 }
 
 /** A large cluster lists no sessions, so the page shows only some of them. */
-function countText(shownCount: number, running: readonly NodeViewModel[]): string {
-  const unlisted = running.filter(({ known }) => known === "changed");
-  if (unlisted.length === 0) return shownCount === 1 ? "1 session" : `${shownCount} sessions`;
-  const counts = unlisted.flatMap(({ sessionCount }) => sessionCount ?? []);
-  const total = counts.length > 0 ? Math.max(...counts) : "many";
-  return `${total} sessions; ${shownCount} shown`;
+function countText(viewModel: ViewModel, shownCount: number, divergedCount: number): string {
+  const reported = reportedCount(viewModel);
+  const nodes = [...viewModel.nodes.values()];
+  if (nodes.some(({ state, known }) => state !== "down" && known === "changed")) {
+    return `${reported ?? "many"} sessions; ${shownCount} shown`;
+  }
+  // The node that has reported may lack the sessions that differ.
+  const count = Math.min(shownCount, (reported ?? Infinity) + divergedCount);
+  return count === 1 ? "1 session" : `${count} sessions`;
 }

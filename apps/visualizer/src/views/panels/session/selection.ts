@@ -23,7 +23,8 @@ export interface Selection {
   readonly copies: readonly CopyLook[];
   /** The nodes whose copies stand side by side. */
   readonly nodes: readonly string[];
-  readonly open: (session: string) => void;
+  /** With "", no session is shown. Without an argument, the page chooses one again. */
+  readonly open: (session?: string) => void;
   readonly show: (nodes: readonly string[]) => void;
 }
 
