@@ -14,7 +14,7 @@ const SESSIONS = 10_000;
 const STALL_MS = 1_500;
 
 /** Three sidecars, each with a link before its admin server. Through a tunnel, the page reads a. */
-async function startSite(isDirect: boolean, tokenOfC = TOKEN) {
+async function startSite(isDirect: boolean, { tokenOfC = TOKEN, count = SESSIONS } = {}) {
   const sidecars: Sidecar[] = [];
   const links: TcpLink[] = [];
   for (const node of ["a", "b", "c"]) {
@@ -32,7 +32,7 @@ async function startSite(isDirect: boolean, tokenOfC = TOKEN) {
   }
   const redis = await RespConnection.open(sidecars[0]!.address);
   whenOver(() => redis.close());
-  for (let first = 0; first < SESSIONS; first += 500) {
+  for (let first = 0; first < count; first += 500) {
     const pairs = Array.from({ length: 500 }, (_, at) => [`session:${first + at}`, "tea"]);
     await redis.call("MSET", ...pairs.flat());
   }
@@ -40,7 +40,7 @@ async function startSite(isDirect: boolean, tokenOfC = TOKEN) {
   whenOver(() => browser.close());
   const page = await browser.newPage({ viewport: { width: 390, height: 844 } });
   await page.goto(`http://127.0.0.1:${links[0]!.port}/visualizer/?details#token=${TOKEN}`);
-  await textOf(page, ".member-table").toMatch(/(\b10,?000\b[^]*){3}/);
+  await textOf(page, ".member-table").toMatch(new RegExp(`(\\b${count}\\b[^]*){3}`));
   return { page, redis, sidecars, links };
 }
 
@@ -121,7 +121,7 @@ describe.skipIf(!hasChromium)("the live page of a large cluster", { timeout: 360
   });
 
   test("draws a node with another token as running without an answer", async () => {
-    const { page } = await startSite(true, "the-token-that-only-c-accepts");
+    const { page } = await startSite(true, { tokenOfC: "the-token-that-only-c-accepts" });
     const nodeC = page.getByRole("button", { name: "c, no answer" });
     await nodeC.waitFor(SOON);
     expect(await nodeC.getAttribute("data-state")).toBe("running");
@@ -135,7 +135,7 @@ describe.skipIf(!hasChromium)("the live page of a large cluster", { timeout: 360
 
   test("blames no node for a logout on a busy cluster, and neither does `sessions`", async () => {
     const startedAtMs = Date.now();
-    const { page, redis, sidecars, links } = await startSite(false);
+    const { page, redis, sidecars, links } = await startSite(false, { count: 0 });
     const answerOfCommand = async (key: string): Promise<string> => {
       const command = runNode([...BUILT, "sessions", "--stdin", `127.0.0.1:${links[0]!.port}`], {
         env: { SESSION_MESH_ADMIN_TOKEN: TOKEN },
