@@ -50,10 +50,9 @@ export class DocLog {
     return this.#unsaved.length > 0;
   }
 
-  /** Applies the records that the document lacks. Returns those of its generation. */
-  read(list: RecordList): Uint8Array[] {
-    if (list.generation > this.#generation) throw new DocError("gone");
-    const records = list.records.filter((record) => generationOf(record) === this.#generation);
+  /** Applies the records that the document lacks. */
+  read(list: RecordList): void {
+    const records = this.#recordsIn(list);
     const fresh = records.filter((record) => !this.#tags.has(tagOf(record)));
     const apply = (): void => {
       for (const record of fresh) orMalformed(() => applyRecord(this.doc, record));
@@ -61,30 +60,46 @@ export class DocLog {
     };
     if (fresh.length > 0) Y.transact(this.doc, apply, STORED, false);
     this.#tags = new Set(records.map(tagOf));
-    return records;
   }
 
-  /** Adds a record or a snapshot. After a `reload`, the list can lack records of this document. */
+  #recordsIn(list: RecordList): Uint8Array[] {
+    if (list.generation > this.#generation) throw new DocError("gone");
+    return list.records.filter((record) => generationOf(record) === this.#generation);
+  }
+
+  /**
+   * Adds a record or a snapshot. After a `reload`, the list can lack records of this document. It
+   * applies no record, because that would shift the positions between two edits of the caller.
+   */
   write(list: RecordList, wasReloaded = false): void {
     if (!this.isDirty) return;
     const change = Y.mergeUpdates(this.#unsaved.splice(0));
     const hasUnstored = this.#needsSnapshot || wasReloaded;
     // If this change is refused, later ones depend on something that is not stored.
     this.#needsSnapshot = true;
-    const records = this.read(list);
+    const records = this.#recordsIn(list);
     // Deletions always pass, so that a document that a merge has made too large can be cut down.
     const isInsertion = hasUnstored || Y.parseUpdateMeta(change).from.size > 0;
     if (isInsertion && !this.#fits(list)) throw new DocError("too-large");
     list.requireSpaceOnNode();
     const hasOlder = records.length < list.records.length;
     const isSnapshot = hasUnstored || hasOlder || takeSnapshotTurn(list, change);
+    const known = records.map(tagOf).filter((tag) => this.#tags.has(tag));
+    const doc = isSnapshot && known.length < records.length ? this.#copyWith(list) : this.doc;
     const record = isSnapshot
-      ? recordOf(this.#generation, 2, Y.convertUpdateFormatV1ToV2(Y.encodeStateAsUpdate(this.doc)))
+      ? recordOf(this.#generation, 2, Y.convertUpdateFormatV1ToV2(Y.encodeStateAsUpdate(doc)))
       : recordOf(this.#generation, 1, change);
     if (isSnapshot) list.replaceAll(record);
     else list.append(record);
-    this.#tags.add(tagOf(record));
+    this.#tags = new Set(doc === this.doc ? [...known, tagOf(record)] : []);
     this.#needsSnapshot = false;
+  }
+
+  #copyWith(list: RecordList): Y.Doc {
+    const copy = new DocLog(this.doc.guid, this.#generation);
+    Y.applyUpdate(copy.doc, Y.encodeStateAsUpdate(this.doc), STORED);
+    copy.read(list);
+    return copy.doc;
   }
 
   #fits(list: RecordList): boolean {

@@ -205,6 +205,26 @@ test("an edit after reload does not depend on the edits that reload has dropped"
   expect(await read(b)).toBe("one two");
 });
 
+test.each([
+  ["a record", 0],
+  ["a snapshot", 40],
+])("an edit that is stored as %s shifts no position after a save", async (_, count) => {
+  const { a, b, run, read } = await start();
+  await run(a, (session) => textOf(session).insert(0, "I saw teh cat"));
+  await run(a, async (session) => {
+    const text = textOf(session);
+    await run(a, (other) => textOf(other).insert(0, "Hello! "));
+    session.n = 1;
+    await session.save();
+    const at = text.toString().indexOf("teh");
+    for (let left = count; left > 0; left -= 1) text.insert(text.length, "!");
+    text.delete(at, 3);
+    text.insert(at, "the");
+    expect(textOf(session).toString()).toContain("Hello! ");
+  });
+  expect(await read(b)).toBe(`Hello! I saw the cat${"!".repeat(count)}`);
+});
+
 test("mergeUpdate refuses what is malformed, oversized, foreign or has a gap", async () => {
   const { a, id, run, read } = await start();
   const room = await run(a, (session) => sessionDoc(session, "d").guid);
