@@ -83,8 +83,9 @@ class DocConnection {
     const { mesh, id } = this.#options;
     this.#socket.on("error", () => this.#socket.terminate());
     this.#socket.on("close", () => this.#unwatch?.());
-    this.#socket.on("message", (data) => this.#attempt(() => this.#onMessage(bytesOf(data))));
     this.#attempt(() => {
+      if (mesh.sessions.open(id).status === "unknown") return void this.#refuseUnknown();
+      this.#socket.on("message", (data) => this.#attempt(() => this.#onMessage(bytesOf(data))));
       const { log } = this.#read();
       this.#unwatch = mesh.sessions.watch(id, (event) => this.#onEvent(event));
       log.doc.on("update", (update: Uint8Array, origin: unknown) => {
@@ -92,6 +93,16 @@ class DocConnection {
       });
       this.#sendSync(STATE_VECTOR, Y.encodeStateVector(log.doc));
     });
+  }
+
+  /** Only the peers can tell that a session does not exist, as for a tab without its cookie. */
+  async #refuseUnknown(): Promise<void> {
+    const { mesh, id } = this.#options;
+    const mayLive = await mesh.sessions.load(id).then(
+      ({ status }) => status === "found" || status === "unknown",
+      () => true,
+    );
+    this.#refuse(new DocError(mayLive ? "unavailable" : "gone"));
   }
 
   /** Checks that the socket may go on, and brings its document up to date. */

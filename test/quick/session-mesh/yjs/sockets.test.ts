@@ -75,6 +75,26 @@ test.each<[string, number, Job<unknown>]>([
   expect(await codeOf(await open(b))).toBe(code);
 });
 
+test("a tab that reconnects without its cookie is told that the document is gone", async () => {
+  const { a, room } = await start();
+  // The middleware gives such an upgrade a new id, which no node has stored.
+  const tab = new Tab(socketUrlOf(a, a.mesh.sessions.createId()), room);
+  expect([await codeOf(tab), tab.provider.shouldConnect]).toEqual([4410, false]);
+});
+
+test("a tab whose session is behind a partition tries again until it heals", async () => {
+  const { cluster, a, b, stored } = await start();
+  await cluster.cut(b.mesh);
+  const session = a.mesh.sessions.create();
+  session.value.user = "bob";
+  await session.commit({ acks: 0 });
+  const tab = new Tab(socketUrlOf(b, session.id), sessionDoc(session, "d").guid);
+  tab.text.insert(0, "one");
+  expect(await codeOf(tab)).toBe(4503);
+  await cluster.heal();
+  await until("the edit is stored", () => stored(a, session.id) === "one");
+});
+
 test("an old tab neither writes nor reads the next user's document", async () => {
   const { a, room, run, logIn, open, stored } = await start();
   const old = await open(a);
