@@ -25,6 +25,8 @@ hostname >/etc/hostname
 tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id
 # As on Debian, the service's user cannot read the directory in which root runs the commands.
 chmod 700 /root
+# Each command over ssh would run the developer's login script, which can take a minute.
+rm -f /root/.bashrc
 mkdir -p /old /etc/systemd/journald.conf.d
 printf '[Journal]\\nReadKMsg=no\\nAudit=no\\n' >/etc/systemd/journald.conf.d/test.conf
 # The search for tag libraries takes a third of Tomcat's start. debian.installed.test.ts keeps it.
