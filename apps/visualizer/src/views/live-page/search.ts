@@ -6,8 +6,10 @@ import { isLive } from "../../model/view-model.js";
 import type { Player } from "../../player.js";
 import type { Found, Query } from "../../sources/lookup.js";
 
-/** A search that takes longer rests for as long as it took. */
-const RENEW_MS: Millis = 2_000;
+const [REST_MS_MIN, REST_MS_MAX] = [2_000, 30_000];
+
+/** A sidecar goes through all its keys for a search, which may take this share of its time. */
+const BUSY_SHARE_MAX = 1 / 20;
 
 /** The nodes' latest answer to a query. Undefined until the first one has come. */
 export function useFound(player: Player, query: Query | undefined): Found | undefined {
@@ -24,7 +26,8 @@ export function useFound(player: Player, query: Query | undefined): Found | unde
       if (!isOpen || !answer) return;
       before = query.by === "hash" ? withKeeper(answer, before) : answer;
       setLatest({ query, found: before });
-      const restMs = Math.max(RENEW_MS, performance.now() - beganAtMs);
+      const dueMs: Millis = (performance.now() - beganAtMs) / BUSY_SHARE_MAX;
+      const restMs = Math.min(REST_MS_MAX, Math.max(REST_MS_MIN, dueMs));
       timer = setTimeout(() => void renew(), restMs);
     };
     void renew();
