@@ -16,6 +16,7 @@ process.on("SIGTERM", () => new Promise((closed) => server.close(closed)));
 app.get("/readyz", readiness(mesh));
 app.post("/empty", (req, res) => { delete req.session.cart; res.end(); });
 app.post("/forget", (req, res) => { delete req.session.passport; res.end(); });
+app.post("/recall", (req, res) => { req.session.passport = { user: "ada" }; res.end(); });
 app.get("/cart", (req, res) => res.json(req.session.cart ?? null));
 io.on("connection", (socket) => {
   const session = sessionOf(socket.request);
@@ -109,6 +110,16 @@ test("sockets follow changes and logouts on another server, and do not delay a s
   const second = await openSockets(b.origin, forgotten);
   await forgotten.post(`${a.origin}/forget`);
   expect(await second.ends).toEqual(["stays closed", "stays closed", 4401]);
+
+  const guest = connect(b.origin, { extraHeaders: { cookie: forgotten.cookieHeader } });
+  whenOver(() => guest.close());
+  await guest.timeout(10_000).emitWithAck("seen");
+  const isClosed = new Promise((resolve) => guest.once("disconnect", resolve));
+  // A healed partition shows a socket its user in the same way.
+  await forgotten.post(`${a.origin}/recall`);
+  await isClosed;
+  expect(guest.active).toBe(true);
+  guest.close();
 
   const third = await openSockets(b.origin, await logIn(a.origin));
   (await openSockets(b.origin, await logIn(a.origin))).silence();
