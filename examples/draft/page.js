@@ -20,8 +20,11 @@ function edit(room) {
     status.textContent = "Connected";
   });
   provider.on("connection-close", (event) => {
-    const isFinal = event?.code >= 4400 && event.code < 4500;
-    status.textContent = isFinal ? `Closed (${event.reason}). Reload the page.` : "Reconnecting";
+    const isTooLarge = event?.code === 1009; // above the server's `maxPayload`
+    if (isTooLarge) provider.shouldConnect = false;
+    const isFinal = isTooLarge || (event?.code >= 4400 && event.code < 4500);
+    const reason = isTooLarge ? "too-large" : event?.reason;
+    status.textContent = isFinal ? `Closed (${reason}). Reload the page.` : "Reconnecting";
     area.readOnly ||= isFinal;
     if (event?.reason === "gone") area.value = "";
   });

@@ -81,7 +81,8 @@ class DocConnection {
 
   start(): void {
     const { mesh, id } = this.#options;
-    this.#socket.on("error", () => this.#socket.terminate());
+    // ws has sent its own code already, such as 1009, which the client must still be able to read.
+    this.#socket.on("error", () => this.#close(REFUSED + 400, "malformed"));
     this.#socket.on("close", () => this.#unwatch?.());
     this.#attempt(() => {
       if (mesh.sessions.open(id).status === "unknown") return void this.#refuseUnknown();

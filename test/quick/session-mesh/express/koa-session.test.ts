@@ -1,5 +1,6 @@
 /** What code that was written for koa-session expects of `ctx.session`. */
 import type { Mesh } from "session-mesh";
+import { sessionDoc } from "session-mesh/yjs";
 import { expect, test, vi } from "vitest";
 import { Browser, startCluster } from "../../../kit/index.js";
 import { type Loose, serveKoa } from "../parity/sites.js";
@@ -45,6 +46,19 @@ test.each<[string, Code]>([
   const around: Code = async (ctx) => [isNew(ctx), (await end(ctx), isNew(ctx))];
   expect(await visit(ada, around)).toEqual([false, true]);
   expect(await visit(before, isNew)).toBe(true);
+});
+
+test("an assigned object neither inherits nor deletes a document", async () => {
+  const visit = await serve((await startCluster({ nodes: 1 })).nodes[0]);
+  const browser = new Browser();
+  const draftOf = (ctx: Loose) => sessionDoc(ctx.session, "draft").getText();
+  const logInBob: Code = (ctx) => void (ctx.session = { user: "bob" });
+  const read: Code = (ctx) => [ctx.session.user, draftOf(ctx).toString()];
+  await visit(browser, (ctx) => (logIn(ctx), draftOf(ctx).insert(0, "secret")));
+  await visit(browser, (ctx) => expect(() => logInBob(ctx)).toThrow("SM_DOC_ASSIGNED"));
+  expect(await visit(browser, read)).toEqual(["ada", "secret"]);
+  await visit(browser, async (ctx) => (await ctx.session.regenerate(), logInBob(ctx)));
+  expect(await visit(browser, read)).toEqual(["bob", ""]);
 });
 
 test("isNew is not stored, and an attribute of that name wins", async () => {

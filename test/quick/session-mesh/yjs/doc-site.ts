@@ -38,7 +38,7 @@ export class Jobs {
 
 /** Serves the document "d" on the app's sockets, at `/ID/ROOM`. */
 export function serveSockets({ server, mesh }: App, allow?: ServeDocOptions["allow"]): void {
-  const sockets = new WebSocketServer({ server });
+  const sockets = new WebSocketServer({ maxPayload: 1024 * 1024, server });
   whenOver(() => sockets.clients.forEach((client) => client.terminate()));
   sockets.on("connection", (socket, { url = "" }) => {
     const [, id = "", room = ""] = url.split("/").map(decodeURIComponent);

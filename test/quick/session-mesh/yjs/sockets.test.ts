@@ -113,6 +113,7 @@ test.each<[string, number, string | Uint8Array]>([
   ["a malformed update", 4400, Uint8Array.of(0, 2, 3, 1, 1, 200)],
   ["a malformed state vector", 4400, Uint8Array.of(0, 0, 1, 200)],
   ["an oversized message", 4413, new Uint8Array(300_000)],
+  ["a message far above maxPayload", 1009, new Uint8Array(8_000_000)],
 ])("%s closes only its own socket, with %i", async (_, code, message) => {
   const { a, id, room, open, stored } = await start();
   const tab = await open(a);

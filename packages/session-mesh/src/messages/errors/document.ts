@@ -32,6 +32,10 @@ export const DOCUMENT_ERRORS = {
     remedy:
       "Pass the session of `meshSession` and not of express-session, before you call `destroy`.",
   },
+  SM_DOC_ASSIGNED: {
+    problem: "Cannot assign an object to a session that has a Yjs document.",
+    remedy: "Call `regenerate` first to drop the document, or set each attribute to keep it.",
+  },
   SM_DOC_NAME: {
     problem: "The name of a document must be a string of 1 to {lengthMax} characters.",
     remedy: 'Pass a name such as "draft".',
