@@ -55,7 +55,9 @@ test("an assigned object neither inherits nor deletes a document", async () => {
   const logInBob: Code = (ctx) => void (ctx.session = { user: "bob" });
   const read: Code = (ctx) => [ctx.session.user, draftOf(ctx).toString()];
   await visit(browser, (ctx) => (logIn(ctx), draftOf(ctx).insert(0, "secret")));
-  await visit(browser, (ctx) => expect(() => logInBob(ctx)).toThrow("SM_DOC_ASSIGNED"));
+  await visit(browser, (ctx) => {
+    expect(() => logInBob(ctx)).toThrow("SM_DOC_ASSIGNED");
+  });
   expect(await visit(browser, read)).toEqual(["ada", "secret"]);
   await visit(browser, async (ctx) => (await ctx.session.regenerate(), logInBob(ctx)));
   expect(await visit(browser, read)).toEqual(["bob", ""]);
