@@ -1,10 +1,11 @@
 /** LMDB's mapping counts as resident memory, so the store is closed when it is not needed. */
 import { existsSync, readFileSync, realpathSync, rmSync, truncateSync } from "node:fs";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { SessionId } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { describe, expect, test } from "vitest";
-import { startNode, tempFolder, until, whenOver } from "../../../kit/index.js";
+import { runNode, startNode, tempFolder, until, whenOver } from "../../../kit/index.js";
 
 const storeIn = (dataDir: string) => join(realpathSync(dataDir), "sessions.mdb");
 
@@ -26,6 +27,20 @@ async function loaded() {
   open.journal?.loaded();
   return { dataDir, open };
 }
+
+/**
+ * The last process that closes a store destroys its mutexes, and a process that opens the store at
+ * that moment gets them so. This program keeps the store in that state until it is killed.
+ */
+const CLOSING_READER = `
+  const [, lmdb, path] = process.argv;
+  const fs = require("node:fs");
+  globalThis.root = require(lmdb).open({ path, readOnly: true });
+  const writeMutexAt = 64;
+  fs.writeSync(fs.openSync(path + "-lock", "r+"), Buffer.alloc(40, 0xff), 0, 40, writeMutexAt);
+  console.log("closing");
+  process.stdin.resume();
+`;
 
 // Only Linux lists a process's mappings in a file.
 describe.runIf(process.platform === "linux")("the store", () => {
@@ -55,6 +70,20 @@ describe.runIf(process.platform === "linux")("the store", () => {
       await until("the store is unmapped", () => !isMapped(dataDir));
     }
     expect(Array.from(open.records(), ({ bytes }) => bytes[0])).toEqual(Array(200).fill(3));
+  });
+
+  test("P10: takes writes again after it was opened while doctor was closing it", async () => {
+    const { dataDir, open } = await loaded();
+    await open.write(batchOf(300, 1));
+    await until("the store is unmapped", () => !isMapped(dataDir));
+    const lmdb = createRequire(import.meta.url).resolve("lmdb");
+    const reader = runNode(["-e", CLOSING_READER, lmdb, storeIn(dataDir)]);
+    await reader.untilPrinted(/closing/);
+    await expect(open.write(batchOf(1, 2))).rejects.toThrow(/Invalid argument/);
+    await reader.stop();
+
+    await open.write(batchOf(300, 3));
+    expect(Array.from(open.records(), ({ bytes }) => bytes[0])).toEqual(Array(300).fill(3));
   });
 
   test.each([
