@@ -97,8 +97,8 @@ async function findListeners(): Promise<Listener[]> {
   const listeners = new Map<string, Listener>();
   for (const { address: bound, port } of sockets) {
     const here = hosts.filter((each) => [port, 0].includes(each.port));
-    // mod_ssl alone opens port 443, on which no site answers.
-    if (here.length === 0 && hosts.length > 0) continue;
+    // mod_ssl alone opens this port, on which no site answers.
+    if (port === 443 && here.length === 0 && hosts.length > 0) continue;
     const named = here.map((each) => each.address).filter((each) => ownAddresses().includes(each));
     const anywhere = [...ownAddresses().slice(0, 1), ...named];
     for (const address of ["*", "0.0.0.0", "::"].includes(bound) ? anywhere : [bound]) {
