@@ -14,7 +14,7 @@ import sessionmesh.tomcat.internal.release.LateReports;
 
 /**
  * Our Manager for one running application. It starts beside Tomcat's own, and then either takes its
- * place or is discarded.
+ * place or is discarded. During a removal, it is the one that still runs, with all its sessions.
  */
 final class Arrival {
   private final Context context;
@@ -40,6 +40,8 @@ final class Arrival {
     // Tomcat's start, stop and reload take this monitor. Requests do not.
     synchronized (context) {
       if (!context.getState().isAvailable() || !isPlain(context)) return null;
+      Departure departure = Departure.of(context);
+      if (departure != null) return new Arrival(context, departure.mesh);
       Arrival arrival = new Arrival(context, (MeshManager) xml.newManager(context));
       ClassLoader previousLoader = ContextClassLoaders.swap(arrival.loader);
       boolean hasStarted = false;
@@ -86,13 +88,9 @@ final class Arrival {
         return;
       }
       Departure departure = Departure.of(context);
-      if (departure != null) {
-        departure.takeServed();
-        departure.stopTaking();
-      }
+      if (departure != null) departure.cancel();
       mesh.takeOverFrom((StandardManager) old);
       RunningTomcat.assignManager(context, mesh);
-      if (departure != null) departure.finish();
       LateReports.begin(context);
     }
   }
@@ -100,6 +98,7 @@ final class Arrival {
   /** Our valves stay, and pass every request on. */
   void discard() throws LifecycleException {
     synchronized (context) {
+      if (Departure.of(context) != null) return;
       LateReports.forget(context);
       mesh.stop();
       if (!context.getState().isAvailable()) return;

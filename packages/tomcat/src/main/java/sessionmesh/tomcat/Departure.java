@@ -62,9 +62,12 @@ final class Departure implements LifecycleListener {
     taker.takeServed();
   }
 
-  /** Leaves the plain Manager to itself, and removes what it has taken from the mesh. */
-  void stopTaking() {
-    taker.stop();
+  /** Prepares our Manager to be the application's again. The caller holds its monitor. */
+  void cancel() throws LifecycleException {
+    taker.stopTaking();
+    plain.removeLifecycleListener(this);
+    mesh.finishMove();
+    mesh.resume();
   }
 
   /** Ends our Manager. The caller holds the application's monitor. */

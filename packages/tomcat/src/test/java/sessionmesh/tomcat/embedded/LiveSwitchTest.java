@@ -328,12 +328,23 @@ class LiveSwitchTest {
     Browser absent = new Browser();
     tomcat.set(absent, "cart", "jam");
     tomcat.set(user, "cart", "tea");
+    HttpSession kept = keptSessionOf(absent);
     connectAndMove(2);
     LiveSwitch.disconnect(applications, PLAIN);
     untilTaken(user);
-    connectAndMove(2);
+    Assertions.assertFalse(LiveSwitch.connect(() -> applications, xml(""), () -> false));
+    connect("");
+    // A session that is still in the mesh must not leave it, because another Tomcat may serve it.
+    assertEquals("jam", other.get(absent.copy(), "cart"));
+    untilEquals("[1, 0, 0]", this::progress);
     untilEquals("tea", () -> other.get(user.copy(), "cart"));
-    untilEquals("jam", () -> other.get(absent.copy(), "cart"));
+    kept.setAttribute("cart", "figs");
+    untilEquals("figs", () -> other.get(absent.copy(), "cart"));
+    assertEquals("ready", tomcat.check());
     assertEquals(List.of(), tomcat.ended);
+
+    LiveSwitch.disconnect(applications, PLAIN);
+    untilTaken(user);
+    assertEquals("tea", tomcat.get(user, "cart"));
   }
 }

@@ -29,6 +29,11 @@ public final class RedirectedSessions extends AbstractMap<String, Session> {
     this.otherCount = otherCount;
   }
 
+  /** Returns a Manager's own map, whether or not it is wrapped. */
+  public static Map<String, Session> ownOf(Map<String, Session> sessions) {
+    return sessions instanceof RedirectedSessions ? ((RedirectedSessions) sessions).own : sessions;
+  }
+
   @Override
   public Session get(Object id) {
     return finder.apply((String) id);

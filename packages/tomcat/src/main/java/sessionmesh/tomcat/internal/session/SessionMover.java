@@ -83,7 +83,7 @@ public final class SessionMover {
     this.repository = repository;
     this.sparingMs = sparingMs;
     client = repository.services.sidecar.failFastClient;
-    sessions = PrivateField.SESSIONS.of(old);
+    sessions = RedirectedSessions.ownOf(PrivateField.SESSIONS.of(old));
     for (String each : sessions.keySet()) {
       if (!each.equals(Routes.idOf(each))) cookies.put(Routes.idOf(each), each);
     }

@@ -123,6 +123,7 @@ public final class SessionTaker {
   private boolean isUsersRequest(String cookie, String id) {
     Exchange exchange = Exchange.currentOrCreate();
     return exchange != null
+        && !remover.isShutdown()
         && cookie.equals(exchange.requestedId())
         && !exchange.hasLookedUp(repository.services.application.context, id)
         && ageMs() >= SETTLE_MS;
@@ -211,7 +212,12 @@ public final class SessionTaker {
 
   /** Leaves the plain Manager to itself. */
   public void stop() {
-    if (remover.isShutdown()) return;
+    stopTaking();
+    PrivateField.SESSIONS.set(plain, sessions);
+  }
+
+  /** The plain Manager still finds the mesh's sessions, but takes no more of them. */
+  public void stopTaking() {
     remover.shutdown();
     try {
       remover.awaitTermination(STOP_TIMEOUT_MS, TimeUnit.MILLISECONDS);
@@ -219,6 +225,5 @@ public final class SessionTaker {
       Thread.currentThread().interrupt();
     }
     removeTaken(0);
-    PrivateField.SESSIONS.set(plain, sessions);
   }
 }
