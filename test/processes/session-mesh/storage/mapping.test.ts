@@ -20,9 +20,9 @@ function batchOf(count: number, byte: number) {
 }
 
 /** Storage whose records a node has loaded. */
-async function loaded() {
+async function loaded(unmaps = true) {
   const dataDir = tempFolder();
-  const open = await createLmdbStorage({ dataDir }).open();
+  const open = await createLmdbStorage({ dataDir, unmaps }).open();
   whenOver(() => open.close());
   open.journal?.loaded();
   return { dataDir, open };
@@ -70,6 +70,13 @@ describe.runIf(process.platform === "linux")("the store", () => {
       await until("the store is unmapped", () => !isMapped(dataDir));
     }
     expect(Array.from(open.records(), ({ bytes }) => bytes[0])).toEqual(Array(200).fill(3));
+  });
+
+  test("stays open in an app, where the garbage of reopening would outweigh the mapping", async () => {
+    const { dataDir, open } = await loaded(false);
+    await open.write(batchOf(300, 1));
+    await open.write({ puts: [], removals: [] });
+    expect(isMapped(dataDir)).toBe(true);
   });
 
   test("P10: takes writes again after it was opened while doctor was closing it", async () => {
