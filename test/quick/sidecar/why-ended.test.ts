@@ -106,14 +106,14 @@ test("a write without a request changes neither the last use nor the end", async
   await save(60 * MINUTE, "RENEW", "0");
   expect((await times()).endMs - before.endMs - 30 * MINUTE).toBeLessThan(2 * MINUTE);
   await save(60 * MINUTE, "NOTOUCH");
-  expect(await times()).toEqual({ fromMs: a.mesh.nowMs(), endMs: a.mesh.nowMs() + 61 * MINUTE });
+  expect(await times()).toEqual({ fromMs: a.mesh.nowMs(), endMs: a.mesh.nowMs() + 61.5 * MINUTE });
 });
 
 test("a write without a request does not bring an expired session back", async () => {
   const { cluster, a, newId } = await twoSidecars();
   const key = `tomcat:/shop:${newId()}`;
   await a.create(key);
-  await cluster.clock.advance(31 * MINUTE + 100);
+  await cluster.clock.advance(31.5 * MINUTE + 100);
   await a.redis.call("MESH.SAVE", key, "1", "update", "NOTOUCH", "RENEW", "0", "SET", "1", "u", "");
   expect(String(await a.redis.call("MESH.LOAD", key))).toMatch(/^expired/);
 });
