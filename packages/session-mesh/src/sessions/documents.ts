@@ -34,6 +34,15 @@ function isRecords(value: unknown): value is Uint8Array[] {
   );
 }
 
+/** What `clearDoc` leaves: the head of a record, and an update without changes. */
+const CLEARED_RECORD_BYTES = 15;
+
+export function hasContent(documents: Documents = {}): boolean {
+  return Object.values(documents).some((records) =>
+    records.some(({ length }) => length > CLEARED_RECORD_BYTES),
+  );
+}
+
 /** What documents add to a session, as `sessionBytesMax` and `sessionEntriesMax` count it. */
 export interface DocumentsSize {
   readonly bytes: number;

@@ -1,6 +1,6 @@
 /** What code that was written for koa-session expects of `ctx.session`. */
 import type { Mesh } from "session-mesh";
-import { sessionDoc } from "session-mesh/yjs";
+import { clearDoc, sessionDoc } from "session-mesh/yjs";
 import { expect, test, vi } from "vitest";
 import { Browser, startCluster } from "../../../kit/index.js";
 import { type Loose, serveKoa } from "../parity/sites.js";
@@ -60,6 +60,10 @@ test("an assigned object neither inherits nor deletes a document", async () => {
   });
   expect(await visit(browser, read)).toEqual(["ada", "secret"]);
   await visit(browser, async (ctx) => (await ctx.session.regenerate(), logInBob(ctx)));
+  expect(await visit(browser, read)).toEqual(["bob", ""]);
+
+  await visit(browser, (ctx) => (logIn(ctx), draftOf(ctx).insert(0, "secret")));
+  await visit(browser, (ctx) => (clearDoc(ctx.session, "draft"), logInBob(ctx)));
   expect(await visit(browser, read)).toEqual(["bob", ""]);
 });
 
