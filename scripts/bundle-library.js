@@ -150,7 +150,11 @@ function declareTypes() {
   for (const file of filesIn("dist", ".d.ts")) {
     const core = importPath(file, "dist/core/index.js");
     replaceIn(file, '"@session-mesh/core"', JSON.stringify(core));
-    cpSync(file, join("dist/cjs", relative("dist", file)));
+    const copy = join("dist/cjs", relative("dist", file));
+    cpSync(file, copy);
+    // yjs has types only for its modules, which `module: "node16"` refuses to require.
+    const types = 'import type * as Y from "yjs" with { "resolution-mode": "import" };';
+    replaceIn(copy, 'import * as Y from "yjs";', types);
   }
 }
 
