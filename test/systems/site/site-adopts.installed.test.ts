@@ -156,7 +156,10 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
 
     for (const server of [one, two]) await server.run("cp shop-2.war shop.war");
     copyFileSync(join(site.folder, "shop-2.war"), join(site.folder, "shop.war"));
-    for (const output of await site.run(DEPLOY)) expectShown("TOMCAT", "3. Deploy a WAR", output);
+    for (const output of await site.run(DEPLOY)) {
+      // The guide shows these lines as the site's command prints them.
+      expectShown("TOMCAT", "3. Deploy a WAR", output.replace(/^/gm, "web1: "));
+    }
     expect(await page()).toMatch(/Logged in as ada.*in your cart: 1 .*Served by web\d/s);
     await submit(new URLSearchParams({ action: "logout" }));
     expect(await page()).toMatch(/Log in.*in your cart: 0 /s);
