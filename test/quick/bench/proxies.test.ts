@@ -1,4 +1,4 @@
-/** The Tomcat demo and the benchmark's events use the proxy lines that users get. */
+/** The Tomcat demo and the benchmarks use the proxy lines of the guide. */
 import { expect, test } from "vitest";
 import { proxyLines, READINESS_PATH } from "../../../apps/demo/src/tomcat/apache.js";
 import { backendLines } from "../../../apps/demo/src/tomcat/haproxy.js";
@@ -11,7 +11,7 @@ const step = sectionOf(
 
 test("HAProxy's backend is that of the Tomcat guide", () => {
   const servers = { one: "10.0.0.5:80", two: "10.0.0.6:80" };
-  expect(backendLines("/shop", servers, true)).toBe(blocksOf(step, "haproxy")[0]);
+  expect(backendLines("/shop", servers, { isSticky: true })).toBe(blocksOf(step, "haproxy")[0]);
 });
 
 test("Apache's proxy lines are those of the Tomcat guide", () => {

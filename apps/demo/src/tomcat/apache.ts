@@ -12,14 +12,13 @@ export const READINESS_PATH = "/META-INF/session-mesh/ready";
 const MODULES = "/usr/lib/apache2/modules";
 const MODULE_NAMES = ["mpm_event", "authz_core", "proxy", "proxy_http"];
 
-/** Starts httpd in `folder`. It passes the health checks on to `checkedPath` in Tomcat. */
+/** Starts httpd in `folder`, with `proxy` as the lines that lead to Tomcat. */
 export async function startApache(
   machine: Machine,
-  { folder, checkedPath, reaper }: { folder: string; checkedPath: string; reaper: Reaper },
+  { folder, proxy, reaper }: { folder: string; proxy: string; reaper: Reaper },
 ): Promise<Daemon> {
   await mkdir(folder, { recursive: true });
   const file = join(folder, "httpd.conf");
-  const proxy = proxyLines(machine.ports.tomcat, "/", checkedPath);
   await writeFile(file, configuration(machine, folder) + proxy);
   return new Daemon({
     name: `httpd ${machine.number}`,
@@ -30,7 +29,7 @@ export async function startApache(
   });
 }
 
-/** The lines of the Tomcat guide. */
+/** The lines of the Tomcat guide. They pass the health checks on to `checkedPath` in Tomcat. */
 export function proxyLines(port: number, app: string, checkedPath: string): string {
   // Without a reference to the group, Apache would append the request's path to the target.
   const pattern = READINESS_PATH.replace("ready", "(ready)");

@@ -27,6 +27,12 @@ const DEADLINE_MS = 60_000;
 /** A server's statistics, by the names of HAProxy's columns. */
 type Row = Readonly<Record<string, string>>;
 
+interface Backend {
+  readonly isSticky: boolean;
+  /** A page of the application, which is checked in place of the readiness route. */
+  readonly checkedPage?: string | undefined;
+}
+
 /** The balancer, while it runs. */
 export class Haproxy {
   /** The common URL of all users. */
@@ -50,13 +56,13 @@ export class Haproxy {
   /** Starts HAProxy in `folder`. It listens on loopback, and reaches the machines through the hub. */
   static async start(
     machines: Machines,
-    options: { folder: string; isSticky: boolean; reaper: Reaper },
+    options: Backend & { folder: string; reaper: Reaper },
   ): Promise<Haproxy> {
-    const { folder, isSticky, reaper } = options;
+    const { folder, reaper } = options;
     const ports = [await freePort(), await freePort(), await freePort(), await freePort()];
     const adminSocket = join(folder, "haproxy.sock");
     const file = join(folder, "haproxy.cfg");
-    await writeFile(file, configuration(machines, { ports, adminSocket, isSticky }));
+    await writeFile(file, configuration(machines, { ...options, ports, adminSocket }));
     const daemon = new Daemon({
       name: "haproxy",
       command: [programPath("haproxy"), "-db", "-f", file],
@@ -129,11 +135,11 @@ function nameOf({ number }: Machine): string {
 export function backendLines(
   app: string,
   servers: Readonly<Record<string, string>>,
-  isSticky: boolean,
+  { isSticky, checkedPage }: Backend,
 ): string {
   const lines = [
-    `option httpchk GET ${READINESS_PATH}?app=${app}`,
-    "http-check send-state",
+    `option httpchk GET ${checkedPage ?? `${READINESS_PATH}?app=${app}`}`,
+    ...(checkedPage ? [] : ["http-check send-state"]),
     "http-check expect status 200",
     "option redispatch 1",
     ...(isSticky ? ["cookie shop-route insert indirect nocache httponly"] : []),
@@ -147,9 +153,9 @@ export function backendLines(
 
 function configuration(
   { all, hub }: Machines,
-  options: { ports: readonly number[]; adminSocket: string; isSticky: boolean },
+  options: Backend & { ports: readonly number[]; adminSocket: string },
 ): string {
-  const { ports, adminSocket, isSticky } = options;
+  const { ports, adminSocket } = options;
   const addressOf = (machine: Machine): string =>
     `${machine.address}:${machine.ports.apache}${inside(hub?.namespace)}`;
   const servers = Object.fromEntries(all.map((one) => [nameOf(one), addressOf(one)]));
@@ -172,7 +178,7 @@ defaults
 frontend site
 ${frontendLines(ports[0])}
   default_backend shop
-${backendLines("/", servers, isSticky)}${sides.join("")}listen admin
+${backendLines("/", servers, options)}${sides.join("")}listen admin
   bind 127.0.0.1:${ports.at(-1)}
   server sidecar 127.0.0.1:${first.ports.admin}${inside(first.namespace)}
 `;

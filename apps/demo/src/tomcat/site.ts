@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { send } from "../users/http-client.js";
 import type { Server } from "../users/storefront.js";
-import { READINESS_PATH, startApache } from "./apache.js";
+import { proxyLines, READINESS_PATH, startApache } from "./apache.js";
 import type { Daemon } from "./daemon.js";
 import { Haproxy } from "./haproxy.js";
 import { type Machine, type Machines, openMachines } from "./machines.js";
@@ -32,6 +32,11 @@ interface SiteOptions {
   readonly hasSameClasses: boolean;
   readonly hasCartObject: boolean;
   readonly isSticky: boolean;
+  /**
+   * Leaves out the guide's proxy lines, as `setup` does: HAProxy checks a page of the application,
+   * and Apache has no `retry=0`.
+   */
+  readonly hasPlainProxies?: boolean;
   /** The folder for all its files. It must not exist yet. */
   readonly folder: string;
   readonly reaper: Reaper;
@@ -88,7 +93,8 @@ export class Site {
     say("starting Tomcat and Apache on both machines, and HAProxy");
     const common = { ...options, jars, secret: crypto.randomUUID() };
     const places = await Promise.all(machines.all.map((one) => openPlace(one, machines, common)));
-    const haproxy = await Haproxy.start(machines, { folder, isSticky, reaper });
+    const checkedPage = options.hasPlainProxies ? "/readyz" : undefined;
+    const haproxy = await Haproxy.start(machines, { folder, isSticky, checkedPage, reaper });
     const site = new Site({ machines, places, webapps, haproxy }, manager);
     for (const { tomcat } of places) await tomcat.deploy(webapps.v1);
     await site.startAll();
@@ -192,10 +198,13 @@ async function openPlace(
     hasCartObject,
     reaper,
   });
+  // Other managers have no readiness route, so the application answers.
+  const checkedPath = isMesh ? READINESS_PATH : "/readyz";
   const apache = await startApache(machine, {
     folder: join(folder, `httpd-${machine.number}`),
-    // Other managers have no readiness route, so the application answers.
-    checkedPath: isMesh ? READINESS_PATH : "/readyz",
+    proxy: options.hasPlainProxies
+      ? `ProxyPass / http://127.0.0.1:${machine.ports.tomcat}/\n`
+      : proxyLines(machine.ports.tomcat, "/", checkedPath),
     reaper,
   });
   return { machine, apache, tomcat, sidecar, isOut: true };
