@@ -4,11 +4,9 @@
  */
 import { execFileSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
+import { Reaper, scratchDirectory } from "@session-mesh/rig";
+import { type ManagerName, Site } from "@session-mesh/rig/site";
 import { Browser } from "session-mesh/testing";
-import { Reaper } from "../../apps/demo/src/tomcat/reaper.js";
-import type { ManagerName } from "../../apps/demo/src/tomcat/session-managers.js";
-import { Site } from "../../apps/demo/src/tomcat/site.js";
-import { scratchDirectory } from "../kit/folders.js";
 import { TomcatFactory } from "../kit/sites/tomcats.js";
 import { whyNoSite } from "./events/play.js";
 import { informative, type Result } from "./result.js";
@@ -84,7 +82,7 @@ function roll(slowMs: number): Event {
         user.avoided = number;
         await Promise.all([first, user.add()]);
       });
-      await place.tomcat.daemon?.end("SIGTERM");
+      await place.tomcat.daemon?.stop("SIGTERM");
       await site.startTomcat(place);
       await site.untilMet();
       for (const user of users) user.avoided = undefined;

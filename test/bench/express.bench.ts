@@ -1,7 +1,7 @@
 /** A site on two Express processes: with `meshSession`, and with connect-redis and one Redis. */
 import type { AddressInfo } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import { freePort } from "../kit/networks/ports.js";
+import { freePort } from "@session-mesh/rig";
 import { ROOT } from "../kit/sources.js";
 import { Child } from "./children.js";
 import type { RedisServer } from "../kit/sidecars/redis.js";

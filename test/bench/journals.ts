@@ -2,7 +2,7 @@
 import { statSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { DEFAULT_LIMITS } from "@session-mesh/core";
-import { until } from "../kit/until.js";
+import { until } from "@session-mesh/rig";
 import { commandText, Lines } from "./lines.js";
 import { AUTH } from "./set-ups.js";
 

@@ -1,9 +1,8 @@
 /** The logins that polls and double clicks undo with stock Spring Security, beside a plain server. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { freePort, TcpLink } from "@session-mesh/rig";
 import { Browser } from "session-mesh/testing";
-import { freePort } from "../kit/networks/ports.js";
 import { type Sidecar, startSidecar } from "../kit/sidecars/sidecars.js";
-import { TcpLink } from "../kit/networks/tcp-link.js";
 import { BOOT_4, Builder } from "../kit/sites/spring-boot/build.js";
 import { withoutStarter } from "../kit/sites/spring-boot/servers.js";
 import { Site } from "../kit/sites/spring-boot/site.js";

@@ -1,11 +1,11 @@
 /** A sidecar's highest resident memory under writes at full speed, with the packages' flag and without. */
+import { memoryOf } from "@session-mesh/rig";
 import { BUILT } from "../kit/sidecars/sidecars.js";
 import { ROOT } from "../kit/sources.js";
 import { sidecarOf } from "./builds.js";
 import { commandText, Lines } from "./lines.js";
 import { informative, type Result } from "./result.js";
 import { AS_INIT, AUTH, startPair } from "./set-ups.js";
-import { memoryOf } from "./workload.js";
 
 const CLIENTS = 128;
 const WRITES_PER_KEY = 8;

@@ -1,9 +1,9 @@
 /** The highest resident memory of a sidecar with an ordinary site's sessions, beside Redis. */
 import { setTimeout as pause } from "node:timers/promises";
+import { memoryOf } from "@session-mesh/rig";
 import { commandText, Lines, type Request } from "./lines.js";
 import { informative, type Result } from "./result.js";
 import { AS_INIT, AUTH, PASSWORD, startPair, startPlainRedis, type Store } from "./set-ups.js";
-import { memoryOf } from "./workload.js";
 
 const CLIENTS = 32;
 const SECONDS = 30;

@@ -9,14 +9,14 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { freePort, memoryOf } from "@session-mesh/rig";
 import { RedisStore } from "connect-redis";
 import type { SessionData } from "express-session";
 import { createClient } from "redis";
-import { freePort } from "../kit/networks/ports.js";
 import type { RedisServer } from "../kit/sidecars/redis.js";
 import { atMost, informative, type Result } from "./result.js";
 import { AS_INIT, startPair } from "./set-ups.js";
-import { memoryOf, sampleSession } from "./workload.js";
+import { sampleSession } from "./workload.js";
 
 const SESSIONS = 100_000;
 const AT_ONCE = 500;

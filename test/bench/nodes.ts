@@ -1,6 +1,6 @@
 /** Starts nodes in processes of their own, so that a peer costs what a peer costs. */
+import { until } from "@session-mesh/rig";
 import { createMesh, type Mesh } from "session-mesh";
-import { until } from "../kit/until.js";
 import { Child } from "./children.js";
 
 const JOIN_DEADLINE_MS = 120_000;

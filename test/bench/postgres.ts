@@ -3,9 +3,7 @@ import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { chownSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { scratchDirectory } from "../kit/folders.js";
-import { freePort } from "../kit/networks/ports.js";
-import { Program } from "../kit/processes/program.js";
+import { freePort, Program, scratchDirectory } from "@session-mesh/rig";
 import { MICROS_PER_TICK } from "./workload.js";
 
 const VERSIONS = "/usr/lib/postgresql";

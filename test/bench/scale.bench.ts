@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { freePort } from "../kit/networks/ports.js";
+import { freePort } from "@session-mesh/rig";
 import { atMost, atMostTimes, informative, type Result } from "./result.js";
 import type { Order, Settings, Watched } from "./scale-node.js";
 

@@ -1,9 +1,8 @@
 /** Sidecars as `session-mesh init` sets them up, and Redis with the same guarantee. */
-import { scratchDirectory } from "../kit/folders.js";
+import { scratchDirectory, until } from "@session-mesh/rig";
 import { RespConnection } from "../kit/sidecars/resp-connection.js";
 import { type Sidecar, type SidecarConfig, startSidecars } from "../kit/sidecars/sidecars.js";
 import { ROOT } from "../kit/sources.js";
-import { until } from "../kit/until.js";
 import { sidecarOf } from "./builds.js";
 import { commandText, type Request } from "./lines.js";
 import { startScraping } from "./scraping.js";

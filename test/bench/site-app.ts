@@ -1,11 +1,11 @@
 /** The benchmark's shop in Express: `site-app SETTINGS`. A session has 4 KB in six attributes. */
 import { randomBytes, randomUUID } from "node:crypto";
 import { GCProfiler, type GCProfilerResult } from "node:v8";
+import { until } from "@session-mesh/rig";
 import { RedisStore } from "connect-redis";
 import express, { type RequestHandler } from "express";
 import session from "express-session";
 import { createClient } from "redis";
-import { until } from "../kit/until.js";
 import { adminOf, expressOf, libraryOf } from "./builds.js";
 
 export type Settings =

@@ -1,9 +1,8 @@
 /** The traffic between two nodes, in bytes of TCP payload in both directions. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { freePort, TcpLink } from "@session-mesh/rig";
 import { createMesh, type Mesh } from "session-mesh";
 import { untilJoined } from "../kit/nodes/links.js";
-import { freePort } from "../kit/networks/ports.js";
-import { TcpLink } from "../kit/networks/tcp-link.js";
 import { informative, type Result } from "./result.js";
 import { sampleSession } from "./workload.js";
 

@@ -5,17 +5,17 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { tomcatLibraries } from "@session-mesh/tomcat";
-import { freePort } from "../kit/networks/ports.js";
-import { Program } from "../kit/processes/program.js";
-import { ROOT } from "../kit/sources.js";
 import {
   catalinaArguments,
   connectorXml,
+  freePort,
+  Program,
   serverXml,
   untilStarted,
   writeBase,
-} from "../kit/sites/catalina.js";
+} from "@session-mesh/rig";
+import { tomcatLibraries } from "@session-mesh/tomcat";
+import { ROOT } from "../kit/sources.js";
 import { missingFor, TomcatFactory } from "../kit/sites/tomcats.js";
 import { managerOf, sidecarOf } from "./builds.js";
 import { Journals } from "./journals.js";

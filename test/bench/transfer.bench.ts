@@ -1,5 +1,5 @@
 /** How long the applications are stopped for `session-mesh import`, and for `export`. */
-import { Program } from "../kit/processes/program.js";
+import { Program } from "@session-mesh/rig";
 import { sidecarOf } from "./builds.js";
 import { commandText, Lines } from "./lines.js";
 import { atMost, type Result } from "./result.js";

@@ -66,10 +66,3 @@ export async function interleave<T>(
   }
   return values;
 }
-
-/** The resident bytes of a process: now (`VmRSS`), or at their highest (`VmHWM`). NaN outside Linux. */
-export function memoryOf(pid: number, field: "VmRSS" | "VmHWM"): number {
-  if (process.platform !== "linux") return Number.NaN;
-  const status = readFileSync(`/proc/${pid}/status`, "utf8");
-  return Number.parseInt(status.split(`${field}:`)[1] ?? "", 10) * 1_024;
-}

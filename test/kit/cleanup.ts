@@ -1,9 +1,7 @@
 /** Closes what a test opened. */
 import type { SpawnOptions } from "node:child_process";
+import { Program, scratchDirectory, takeChildOutput } from "@session-mesh/rig";
 import type { TestContext } from "vitest";
-import { takeChildOutput } from "./processes/children.js";
-import { scratchDirectory } from "./folders.js";
-import { Program } from "./processes/program.js";
 
 const closers: (() => unknown)[] = [];
 

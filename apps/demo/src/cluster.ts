@@ -4,12 +4,11 @@
  * A server keeps its name and, where it is free, its port over restarts, as a machine would.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Balancer, Upstream } from "@session-mesh/rig";
 import { type AdminSettings, AppProcess, type Exit, startAppProcess } from "./app-process.js";
-import type { Balancer } from "./balancer.js";
 import { Cuts } from "./cuts.js";
 import { Diallers, MeshGate } from "./mesh-gate.js";
 import type { Sabotage } from "./sabotage.js";
-import type { Upstream } from "./upstream.js";
 
 /** The settings of a cluster. */
 interface ClusterOptions {

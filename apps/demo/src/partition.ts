@@ -4,7 +4,7 @@
  * Users move to their side's balancer before the cut and back after the heal, with their cookies.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { Balancer } from "./balancer.js";
+import { Balancer } from "@session-mesh/rig";
 import type { Cluster, Slot } from "./cluster.js";
 import type { Route } from "./users/storefront.js";
 

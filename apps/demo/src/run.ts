@@ -1,7 +1,7 @@
 /** Runs the demo once: starts app servers, balancer and users, plays the storyline, and judges. */
 import { writeFile } from "node:fs/promises";
+import { ATTEMPTS_HEADER, Balancer, INTERRUPTED_HEADER } from "@session-mesh/rig";
 import { Auditor } from "./auditor.js";
-import { ATTEMPTS_HEADER, Balancer, INTERRUPTED_HEADER } from "./balancer.js";
 import { Cluster } from "./cluster.js";
 import { ControlServer } from "./control/control-server.js";
 import type { DemoOptions } from "./options.js";

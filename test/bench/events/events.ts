@@ -64,7 +64,7 @@ export const EVENTS: readonly SiteEvent[] = [
     async play({ site }, users) {
       const place = site.places[0]!;
       await users.turn();
-      await place.tomcat.daemon?.kill();
+      await place.tomcat.daemon?.stop();
       await site.haproxy.untilDown(place.machine);
       await sleep(FAILOVER_MS);
       await site.startTomcat(place);
@@ -78,7 +78,7 @@ export const EVENTS: readonly SiteEvent[] = [
       await users.turn();
       // The cable goes first, so that the kernel tells nobody of the closed connections.
       await site.machines.unplug(machine);
-      await Promise.all([apache.kill(), tomcat.daemon?.kill(), sidecar?.daemon?.kill()]);
+      await Promise.all([apache.stop(), tomcat.daemon?.stop(), sidecar?.daemon?.stop()]);
       await site.haproxy.untilDown(machine);
       await sleep(FAILOVER_MS);
     },

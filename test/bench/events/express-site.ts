@@ -3,12 +3,16 @@ import type { ChildProcess } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Balancer } from "../../../apps/demo/src/balancer.js";
-import { Network } from "../../kit/blackbox/network.js";
-import { PortBlock } from "../../kit/networks/port-block.js";
-import { nextMessage, startChild, stopChild } from "../../kit/processes/children.js";
+import {
+  Balancer,
+  Network,
+  nextMessage,
+  PortBlock,
+  startChild,
+  stopChild,
+  until,
+} from "@session-mesh/rig";
 import { type RedisServer, startRedis } from "../../kit/sidecars/redis.js";
-import { until } from "../../kit/until.js";
 import type { Settings } from "./express-app.js";
 
 export type Store = "mesh" | "redis";

@@ -1,7 +1,7 @@
 /** What an administrator does to the site, by the procedure that its session manager documents. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Place, Site } from "../../../apps/demo/src/tomcat/site.js";
-import { until } from "../../kit/until.js";
+import { until } from "@session-mesh/rig";
+import type { Place, Site } from "@session-mesh/rig/site";
 import type { Store } from "./stores.js";
 
 /** The default `pause` of `session-mesh deploy`, in which the balancer takes a Tomcat back. */
@@ -71,7 +71,7 @@ export class Operator {
   /** Kills the session store, which for session-mesh is one sidecar, and starts it afterwards. */
   async withoutStore(meanwhile: () => Promise<void>): Promise<void> {
     const { sidecar } = this.site.places[0]!;
-    await Promise.all([this.store?.end("SIGKILL"), sidecar?.daemon?.kill()]);
+    await Promise.all([this.store?.end("SIGKILL"), sidecar?.daemon?.stop()]);
     await meanwhile();
     sidecar?.start();
     await this.store?.start();
@@ -81,14 +81,14 @@ export class Operator {
   /** In the order of systemd's units. */
   async shutDown(): Promise<void> {
     const { places } = this.site;
-    await Promise.all(places.map(async ({ tomcat }) => tomcat.daemon?.end("SIGTERM")));
-    await Promise.all(places.map(async ({ sidecar }) => sidecar?.daemon?.end("SIGTERM")));
+    await Promise.all(places.map(async ({ tomcat }) => tomcat.daemon?.stop("SIGTERM")));
+    await Promise.all(places.map(async ({ sidecar }) => sidecar?.daemon?.stop("SIGTERM")));
     await this.store?.end("SIGTERM");
   }
 
   async killAll(): Promise<void> {
     const programs = this.site.places.flatMap(({ tomcat, sidecar }) => [tomcat, sidecar]);
-    const kills = programs.map(async (program) => program?.daemon?.kill());
+    const kills = programs.map(async (program) => program?.daemon?.stop());
     await Promise.all([...kills, this.store?.end("SIGKILL")]);
   }
 
@@ -108,14 +108,14 @@ export class Operator {
   /** The command must succeed, or else print `expectedError`. */
   async #runCommand(place: Place, war: string, expectedError?: string): Promise<void> {
     const command = place.tomcat.startRollout(war);
-    const { code } = await command.exited;
-    if (expectedError ? !command.log().includes(expectedError) : code !== 0) {
-      throw new Error(`${command.name} exited with ${code}:\n${command.log()}`);
+    const code = await command.exited;
+    if (expectedError ? !command.output.includes(expectedError) : code !== 0) {
+      throw new Error(`${command.name} exited with ${code}:\n${command.output}`);
     }
   }
 
   async #restartWith({ tomcat }: Place, war: string): Promise<void> {
-    await tomcat.daemon?.end("SIGTERM");
+    await tomcat.daemon?.stop("SIGTERM");
     await tomcat.deploy(war);
     tomcat.start();
   }
@@ -127,6 +127,6 @@ export class Operator {
 }
 
 async function untilLogged({ tomcat }: Place, pattern: RegExp): Promise<void> {
-  const isLogged = () => pattern.test(tomcat.daemon?.log() ?? "");
+  const isLogged = () => pattern.test(tomcat.daemon?.output ?? "");
   await until(`${tomcat.name} logs ${pattern}`, isLogged, START_DEADLINE_MS);
 }

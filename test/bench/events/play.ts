@@ -2,13 +2,13 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { missingPackages } from "../../../apps/demo/src/tomcat/debian.js";
-import { openMachines } from "../../../apps/demo/src/tomcat/machines.js";
-import { Reaper } from "../../../apps/demo/src/tomcat/reaper.js";
-import { Site } from "../../../apps/demo/src/tomcat/site.js";
-import { buildWebappsWithNewMethod, type Webapps } from "../../../apps/demo/src/tomcat/webapps.js";
-import { scratchDirectory } from "../../kit/folders.js";
-import { whyNoNamespaces } from "../../kit/networks/namespaces.js";
+import { missingPackages, Reaper, scratchDirectory, whyNoNamespaces } from "@session-mesh/rig";
+import {
+  buildWebappsWithNewMethod,
+  openMachines,
+  Site,
+  type Webapps,
+} from "@session-mesh/rig/site";
 import { applies, type Column } from "./columns.js";
 import type { SiteEvent } from "./events.js";
 import { Operator } from "./operator.js";

@@ -5,17 +5,13 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { Daemon } from "../../../apps/demo/src/tomcat/daemon.js";
-import { TOMCAT_HOME } from "../../../apps/demo/src/tomcat/debian.js";
-import { type Host, ip } from "../../../apps/demo/src/tomcat/namespaces.js";
-import type { Reaper } from "../../../apps/demo/src/tomcat/reaper.js";
+import { Daemon, type Host, ip, type Reaper, TOMCAT_HOME, until } from "@session-mesh/rig";
 import {
   type CustomManager,
   fileStore,
   PERSISTENT_VALVE,
-} from "../../../apps/demo/src/tomcat/session-managers.js";
-import { withContext } from "../../../apps/demo/src/tomcat/webapps.js";
-import { until } from "../../kit/until.js";
+  withContext,
+} from "@session-mesh/rig/site";
 import { redissonJars } from "../redisson.js";
 
 export interface Store {
@@ -61,10 +57,10 @@ export async function redisStore(options: StoreOptions): Promise<Store> {
         logFile: join(folder, "redis.log"),
         reaper,
       });
-      const isReady = () => daemon!.log().includes("Ready to accept connections");
+      const isReady = () => daemon!.output.includes("Ready to accept connections");
       await until("Redis has started", isReady, START_DEADLINE_MS);
     },
-    end: async (signal) => void (await daemon?.end(signal)),
+    end: async (signal) => void (await daemon?.stop(signal)),
     // Most users of a real site logged in before the last snapshot. These are only seconds old.
     async afterLogins() {
       const reply = await ip("netns", "exec", namespace, "redis-cli", "-h", address, "SAVE");

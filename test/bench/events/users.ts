@@ -1,7 +1,7 @@
 /** The users of one event. They click through the balancer, and count only what their pages show. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { type Received, send } from "@session-mesh/rig";
 import { Browser } from "session-mesh/testing";
-import { type Received, send } from "../../../apps/demo/src/users/http-client.js";
 
 /** What the users met. */
 export interface Anomalies {

@@ -9,13 +9,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { ChildNode, startChild } from "../processes/children.js";
-import { PortBlock } from "../networks/port-block.js";
-import { until } from "../until.js";
+import { ChildNode, type CutKind, Network, PortBlock, startChild, until } from "@session-mesh/rig";
 import { ask } from "./browser.js";
 import type { Server } from "./crowd.js";
 import type { Judge } from "./judge.js";
-import { type CutKind, Network } from "./network.js";
 
 export interface ClusterOptions {
   readonly nodes: number;

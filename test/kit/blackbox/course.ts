@@ -1,6 +1,6 @@
 /** A cluster and its users, judged from the first response to the last. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { until } from "../until.js";
+import { until } from "@session-mesh/rig";
 import { Chance } from "./chance.js";
 import { Cluster, type ClusterOptions } from "./cluster.js";
 import { Crowd } from "./crowd.js";

@@ -1,8 +1,8 @@
 /** What befalls a cluster: kills, deploys, stops of all at once, and cuts, one after the other. */
 import { setTimeout as sleep } from "node:timers/promises";
+import type { CutKind } from "@session-mesh/rig";
 import type { Chance } from "./chance.js";
 import type { Cluster } from "./cluster.js";
-import type { CutKind } from "./network.js";
 
 export class Nemesis {
   readonly #cluster: Cluster;

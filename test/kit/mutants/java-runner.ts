@@ -2,8 +2,8 @@
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, delimiter, join } from "node:path";
+import { scratchDirectory } from "@session-mesh/rig";
 import { requireProgram, run } from "../../../scripts/tools.js";
-import { scratchDirectory } from "../folders.js";
 import { ROOT } from "../sources.js";
 import { patched } from "../../simulation/canaries/patch.js";
 import type { Mutant, Verdict } from "./mutant.js";

@@ -2,12 +2,11 @@
  * App servers as processes, for tests that stop, kill and cut them.
  */
 import type { ChildProcess } from "node:child_process";
+import { ChildNode, nextMessage, startChild, stopChild, until } from "@session-mesh/rig";
 import type { MeshOptions } from "session-mesh";
 import { Browser } from "session-mesh/testing";
 import { whenOver } from "../cleanup.js";
 import { bundled } from "../processes/bundled.js";
-import { ChildNode, nextMessage, startChild, stopChild } from "../processes/children.js";
-import { until } from "../until.js";
 
 /** What `/read` shows of a session. */
 export interface Shown {

@@ -1,5 +1,6 @@
 /** Apps on nodes, served on loopback until the test is over. */
 import { createServer, type IncomingMessage, type RequestListener, type Server } from "node:http";
+import { listenOnLoopback } from "@session-mesh/rig";
 import express, { type Express } from "express";
 import type { Event, Mesh } from "session-mesh";
 import {
@@ -11,7 +12,6 @@ import {
 import type { TestCluster, TestNodeOptions } from "session-mesh/testing";
 import { whenOver } from "../cleanup.js";
 import { recordEvents, startCluster } from "./nodes.js";
-import { listenOnLoopback } from "../networks/ports.js";
 
 export const SECRET = "a secret that all nodes share";
 

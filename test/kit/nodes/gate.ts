@@ -1,7 +1,6 @@
 /** Holds requests back, so that they overlap whatever the machine's speed. */
 import { createServer } from "node:http";
-import { listenOnLoopback } from "../networks/ports.js";
-import { until } from "../until.js";
+import { listenOnLoopback, until } from "@session-mesh/rig";
 
 export class Gate {
   readonly #waiting: (() => void)[] = [];

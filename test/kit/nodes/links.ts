@@ -1,6 +1,6 @@
 /** Which nodes are linked. */
+import { until } from "@session-mesh/rig";
 import type { Mesh } from "session-mesh";
-import { until } from "../until.js";
 
 type Node = Pick<Mesh, "node" | "status">;
 

@@ -1,13 +1,12 @@
 /** Nodes in the test's own process. They close when the test is over. */
 import { createServer } from "node:http";
+import { listenOnLoopback, TcpLink } from "@session-mesh/rig";
 import type { Event, Mesh, MeshOptions } from "session-mesh";
 import { createMeshAfter } from "session-mesh/internal";
 import { createTestCluster } from "session-mesh/testing";
 import { vi } from "vitest";
 import { whenOver } from "../cleanup.js";
 import { untilJoined } from "./links.js";
-import { listenOnLoopback } from "../networks/ports.js";
-import { TcpLink } from "../networks/tcp-link.js";
 
 /** A stalled node is not suspected, and a write waits for its acknowledgement, as long as a test lasts. */
 export const PATIENT = { ackDeadlineMs: 60_000, limits: { suspectFloorMs: 60_000 } };

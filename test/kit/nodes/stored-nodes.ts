@@ -3,7 +3,7 @@
  */
 import type { ChildProcess } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { ChildNode, nextMessage, startChild } from "../processes/children.js";
+import { ChildNode, nextMessage, startChild } from "@session-mesh/rig";
 
 const STORED_NODE = fileURLToPath(new URL("stored-node.js", import.meta.url));
 

@@ -1,6 +1,5 @@
 /** An app server in any language, as a process on a free port of loopback. */
-import { freePort } from "../networks/ports.js";
-import { Program } from "./program.js";
+import { freePort, Program } from "@session-mesh/rig";
 
 /** How an application is started. */
 export interface AppCommand {

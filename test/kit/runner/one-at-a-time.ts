@@ -1,7 +1,7 @@
 /** Lets test files that run side by side take turns with something that they share. */
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { until } from "../until.js";
+import { until } from "@session-mesh/rig";
 
 const WAIT_MS_MAX = 900_000;
 

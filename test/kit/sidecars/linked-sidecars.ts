@@ -1,9 +1,8 @@
 /** Sidecars that reach each other through links that can be cut. */
+import { freePort, TcpLink } from "@session-mesh/rig";
 import { vi } from "vitest";
-import { freePort } from "../networks/ports.js";
 import { RespConnection } from "./resp-connection.js";
 import { type Sidecar, type SidecarConfig, startSidecars } from "./sidecars.js";
-import { TcpLink } from "../networks/tcp-link.js";
 
 /** Notices a cut soon, and compares often with the others. */
 const LIMITS = { heartbeatIntervalMs: 200, suspectFloorMs: 800, auditIntervalMs: 500 };

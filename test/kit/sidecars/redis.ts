@@ -4,7 +4,7 @@
  * From the Debian package `redis-server`; where there is none, benchmarks that need it are left out.
  */
 import { spawn, spawnSync } from "node:child_process";
-import { freePort } from "../networks/ports.js";
+import { freePort } from "@session-mesh/rig";
 
 /** A running server. */
 export interface RedisServer {

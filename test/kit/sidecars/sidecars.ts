@@ -1,13 +1,11 @@
 /** `session-mesh serve` as a process, alone or in a mesh. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { Program, scratchDirectory, until } from "@session-mesh/rig";
 import type { ServingPlaces } from "../../../packages/sidecar/src/daemon/serve.js";
 import { ROOT } from "../sources.js";
 import { bundled } from "../processes/bundled.js";
-import { scratchDirectory } from "../folders.js";
-import { Program } from "../processes/program.js";
 import { type Address, RespConnection } from "./resp-connection.js";
-import { until } from "../until.js";
 
 /** A sidecar that is ready. */
 export interface Sidecar {

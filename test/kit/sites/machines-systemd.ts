@@ -5,8 +5,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
-import { Program, until } from "../index.js";
-import { whyNoNamespaces } from "../networks/namespaces.js";
+import { Program, until, whyNoNamespaces } from "../index.js";
 import { ENVIRONMENT, openSite, Server, type Site } from "./machines.js";
 
 const BOOT_MS = 180_000;

@@ -13,9 +13,8 @@ import {
 } from "node:fs";
 import { basename, join } from "node:path";
 import { inject } from "vitest";
-import { Program, scratchDirectory } from "../index.js";
+import { type Host, Namespaces, Program, scratchDirectory } from "../index.js";
 import { blocksOf, sectionOf } from "../manual.js";
-import { type Machine, NamespaceNetwork } from "../networks/namespaces.js";
 import { ROOT } from "../sources.js";
 
 export const ENVIRONMENT = {
@@ -54,7 +53,7 @@ export class Server {
   readonly #folder = scratchDirectory();
   readonly #first: Program;
 
-  constructor({ namespace, address }: Machine) {
+  constructor({ namespace, address }: Host) {
     this.address = address;
     this.namespace = namespace;
     const unshare = ["unshare", "--mount", "--propagation", "private", "sh", "-ec", BOOT];
@@ -157,7 +156,7 @@ export class Server {
 }
 
 export interface Site<Kind extends Server = Server> {
-  readonly network: NamespaceNetwork;
+  readonly network: Namespaces;
   readonly servers: readonly Kind[];
   close(): Promise<void>;
 }
@@ -165,9 +164,9 @@ export interface Site<Kind extends Server = Server> {
 /** Machines at 10.0.0.1, 10.0.0.2 and so on. */
 export async function openSite<Kind extends Server = Server>(
   count: number,
-  create = (machine: Machine) => new Server(machine) as Kind,
+  create = (machine: Host) => new Server(machine) as Kind,
 ): Promise<Site<Kind>> {
-  const network = await NamespaceNetwork.open(count);
+  const network = await Namespaces.open(count);
   const servers = network.machines.map(create);
   const close = async (): Promise<void> => {
     for (const server of servers) await server.switchOff();

@@ -15,11 +15,10 @@ import {
 } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { catalinaArguments, Program, START_DEADLINE_MS, untilStarted } from "@session-mesh/rig";
 import { compileJar, librariesOf, tomcatLibraries, type TomcatRelease } from "@session-mesh/tomcat";
-import { Program } from "../processes/program.js";
 import { ROOT } from "../sources.js";
 import { builtOnce } from "./built-once.js";
-import { catalinaArguments, START_DEADLINE_MS, untilStarted } from "./catalina.js";
 
 const SOURCES = join(ROOT, "test/systems/tomcat/java");
 

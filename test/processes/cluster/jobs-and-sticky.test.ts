@@ -11,6 +11,7 @@ import {
   Browser,
   freePort,
   PATIENT,
+  PortBlock,
   Program,
   startGate,
   startNodes,
@@ -18,7 +19,6 @@ import {
   whenOver,
 } from "../../kit/index.js";
 import { blocksOf, sectionOf } from "../../kit/manual.js";
-import { PortBlock } from "../../kit/networks/port-block.js";
 import { ROOT } from "../../kit/sources.js";
 
 const samplesOf = (heading: string): string[] =>

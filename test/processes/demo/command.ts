@@ -1,6 +1,6 @@
 /** Runs the built demo. */
 import { fileURLToPath } from "node:url";
-import { Program } from "../../kit/processes/program.js";
+import { Program } from "@session-mesh/rig";
 
 const MAIN = fileURLToPath(new URL("../../../apps/demo/dist/main.js", import.meta.url));
 export const SLOW_MACHINE_MS = 600_000;

@@ -2,9 +2,8 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, test, vi } from "vitest";
-import { Browser, Program } from "../../kit/index.js";
+import { Browser, PortBlock, Program } from "../../kit/index.js";
 import { blocksOf, sectionOf } from "../../kit/manual.js";
-import { PortBlock } from "../../kit/networks/port-block.js";
 import { ROOT } from "../../kit/sources.js";
 
 const started: Program[] = [];

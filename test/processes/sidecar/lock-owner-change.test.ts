@@ -1,6 +1,6 @@
 /** P15: the next holder of a lock sees what the last one wrote, whichever link stalls. */
+import { until } from "@session-mesh/rig";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { until } from "../../kit/until.js";
 import { StallingListeners } from "./stalling-listeners.js";
 
 /** With this many locks, each node decides some. */

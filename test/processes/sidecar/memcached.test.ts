@@ -5,9 +5,8 @@ import type {
   MemcachedSettings,
 } from "../../../packages/sidecar/src/protocols/memcached/server.js";
 import { packet } from "../../kit/sidecars/generators/memcached-commands.js";
-import { scratchDirectory } from "../../kit/folders.js";
 import { type TestListener, openLinkedListeners } from "../../kit/sidecars/redis-listener.js";
-import { CuttableNetwork } from "../../kit/index.js";
+import { CuttableNetwork, scratchDirectory } from "../../kit/index.js";
 import { SidecarProcess } from "../../kit/sidecars/sidecars.js";
 import { sharedSetup } from "../../kit/runner/shared-setup.js";
 import { exchange, openMemcached } from "../../kit/sidecars/memcached-listener.js";

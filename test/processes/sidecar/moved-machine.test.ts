@@ -4,8 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterReport } from "session-mesh/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { scratchDirectory } from "../../kit/folders.js";
-import { freePort, until } from "../../kit/index.js";
+import { freePort, scratchDirectory, until } from "../../kit/index.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 import { type SidecarConfig, startSidecar } from "../../kit/sidecars/sidecars.js";
 

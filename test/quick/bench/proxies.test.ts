@@ -1,7 +1,6 @@
 /** The Tomcat demo and the benchmarks use the proxy lines of the guide. */
+import { backendLines, proxyLines, READINESS_PATH } from "@session-mesh/rig/site";
 import { expect, test } from "vitest";
-import { proxyLines, READINESS_PATH } from "../../../apps/demo/src/tomcat/apache.js";
-import { backendLines } from "../../../apps/demo/src/tomcat/haproxy.js";
 import { blocksOf, sectionOf } from "../../kit/manual.js";
 
 const step = sectionOf(

@@ -3,8 +3,7 @@ import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Users } from "../../bench/events/users.js";
-import { until } from "../../kit/index.js";
-import { listenOnLoopback } from "../../kit/networks/ports.js";
+import { listenOnLoopback, until } from "../../kit/index.js";
 
 /** A shop whose carts, by the names of the logged-in users, a test can damage. */
 async function startShop() {

@@ -1,9 +1,7 @@
 /** A rolling deploy of real processes, behind the demo's balancer, under load. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
-import { Balancer } from "../../../apps/demo/src/balancer.js";
-import type { Upstream } from "../../../apps/demo/src/upstream.js";
-import { Browser, until } from "../../kit/index.js";
+import { Balancer, Browser, until, type Upstream } from "../../kit/index.js";
 import { type AppNode, joinedTo, startAppNodes } from "../../kit/nodes/app-nodes.js";
 
 const OPTIONS = { readinessDelayMs: 1_000 };

@@ -34,7 +34,7 @@ const ENTRIES = new Set([
   "packages/sidecar/src/protocols/lua/lua-worker.ts",
   "apps/visualizer/src/main.tsx",
   "apps/demo/src/tomcat/main.ts",
-  "apps/demo/src/tomcat/reaper-process.ts",
+  "packages/rig/src/processes/reaper-process.ts",
 ]);
 
 const isPublic = (path: string): boolean => ENTRIES.has(path);

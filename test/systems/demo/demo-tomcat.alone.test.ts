@@ -60,7 +60,7 @@ function namespacesOf(demo: ChildProcess): string[] {
   const list = execFileSync("ip", ["netns", "list"], { stdio: ["ignore", "pipe", "ignore"] });
   return String(list)
     .split("\n")
-    .filter((name) => name.startsWith(`smt-${demo.pid}-`));
+    .filter((name) => name.startsWith(`sm-${demo.pid}-`));
 }
 
 describe.skipIf(missing.length > 0)(

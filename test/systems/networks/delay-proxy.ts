@@ -1,5 +1,5 @@
 /** Delayed TCP links in a process of their own, so that they can run in a network namespace. */
-import { TcpLink } from "../../kit/networks/tcp-link.js";
+import { TcpLink } from "@session-mesh/rig";
 
 process.on("disconnect", () => process.exit(1));
 

@@ -3,9 +3,9 @@
  * all is healed, the nodes must become equal, and the judge reads every session on every node.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { Namespaces, until } from "@session-mesh/rig";
 import { difference } from "@session-mesh/sim";
 import { bundled } from "../../kit/processes/bundled.js";
-import { until } from "../../kit/until.js";
 import { Chance } from "../../kit/blackbox/chance.js";
 import { Crowd } from "../../kit/blackbox/crowd.js";
 import { Judge } from "../../kit/blackbox/judge.js";
@@ -16,7 +16,6 @@ import {
   MESH_PORT,
   type NodeSettings,
 } from "./machine-nodes.js";
-import { NamespaceNetwork } from "../../kit/networks/namespaces.js";
 
 /** Short, so that a cut of some seconds outlasts every suspicion. */
 const LIMITS = {
@@ -53,21 +52,21 @@ export interface Trial {
 
 /** A cluster on a network. */
 export class Lab {
-  readonly network: NamespaceNetwork;
+  readonly network: Namespaces;
   /** By machine. */
   readonly nodes: MachineNode[] = [];
   readonly #options: LabOptions;
   readonly #processes = new MachineNodes();
   #judge: Judge | undefined;
 
-  private constructor(network: NamespaceNetwork, options: LabOptions) {
+  private constructor(network: Namespaces, options: LabOptions) {
     this.network = network;
     this.#options = options;
   }
 
   /** Starts everything; resolves when all nodes see one another. */
   static async open(options: LabOptions): Promise<Lab> {
-    const lab = new Lab(await NamespaceNetwork.open(options.machines), options);
+    const lab = new Lab(await Namespaces.open(options.machines), options);
     try {
       if (options.delayMs !== undefined) await lab.#startProxy(options.delayMs);
       for (const index of lab.network.machines.keys()) await lab.start(index);

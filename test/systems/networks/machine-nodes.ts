@@ -7,12 +7,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { ChildNode, type Host, nextMessage, startChild, stopChild } from "@session-mesh/rig";
 import type { ComparedNode, ComparedReplica } from "@session-mesh/sim";
 import type { MeshOptions, ReplicaStatus, SessionId } from "session-mesh";
-import { ChildNode, nextMessage, startChild, stopChild } from "../../kit/processes/children.js";
 import { ask, type Place } from "../../kit/blackbox/browser.js";
 import type { Server } from "../../kit/blackbox/crowd.js";
-import type { Machine } from "../../kit/networks/namespaces.js";
 
 /** Everything that a node holds, in plain data. */
 interface Snapshot {
@@ -46,7 +45,7 @@ export class MachineNodes {
   #socketCount = 0;
 
   /** Starts an app server; resolves when it listens. */
-  async start(machine: Machine, settings: NodeSettings): Promise<MachineNode> {
+  async start(machine: Host, settings: NodeSettings): Promise<MachineNode> {
     const { claimedAcks, ...mesh } = settings;
     const socketPath = join(this.directory, `${(this.#socketCount += 1)}`);
     const listen = { host: machine.address, port: MESH_PORT };
@@ -63,7 +62,7 @@ export class MachineNodes {
   }
 
   /** Runs a script on a machine; resolves when it says that it is up. */
-  async run({ namespace }: Machine, script: string, options: object): Promise<ChildProcess> {
+  async run({ namespace }: Host, script: string, options: object): Promise<ChildProcess> {
     const path = fileURLToPath(new URL(script, import.meta.url));
     const child = startChild(path, options, {
       execPath: "ip",
@@ -91,7 +90,7 @@ export class MachineNode extends ChildNode implements Server {
   isListening = true;
   #wasPaused = false;
 
-  constructor(machine: Machine, child: ChildProcess, seed: string, place: Place) {
+  constructor(machine: Host, child: ChildProcess, seed: string, place: Place) {
     super(child);
     this.name = machine.address;
     this.seed = seed;

@@ -4,11 +4,10 @@
  */
 import { type ChildProcess, spawnSync } from "node:child_process";
 import { once } from "node:events";
+import { type Host, Namespaces, Program, whyNoNamespaces } from "@session-mesh/rig";
 import { describe, expect, test, vi } from "vitest";
-import { Program } from "../../kit/processes/program.js";
 import { sharedSetup } from "../../kit/runner/shared-setup.js";
 import { MachineNodes, MESH_PORT, SECRET } from "./machine-nodes.js";
-import { type Machine, NamespaceNetwork, whyNoNamespaces } from "../../kit/networks/namespaces.js";
 import { HOME, type Nat, putBehindNat, removeHome } from "./nat.js";
 
 const SLOW_MACHINE_MS = 180_000;
@@ -39,34 +38,34 @@ async function ask(node: ChildProcess, question: object): Promise<unknown> {
 /** A public node, and two behind routers of their own. */
 class Homes {
   readonly #processes = new MachineNodes();
-  readonly #homes: Machine[] = [];
-  readonly network: NamespaceNetwork;
+  readonly #homes: Host[] = [];
+  readonly network: Namespaces;
   hub!: ChildProcess;
   first!: ChildProcess;
   second!: ChildProcess;
 
-  private constructor(network: NamespaceNetwork) {
+  private constructor(network: Namespaces) {
     this.network = network;
   }
 
   static async open(): Promise<Homes> {
-    return new Homes(await NamespaceNetwork.open(3));
+    return new Homes(await Namespaces.open(3));
   }
 
-  get public(): Machine {
-    return this.network.machines[0] as Machine;
+  get public(): Host {
+    return this.network.machines[0] as Host;
   }
 
   async start(nat: Nat, iceServers: readonly object[]): Promise<void> {
     const [, ...routers] = this.network.machines;
     for (const router of routers) this.#homes.push(await putBehindNat(router, nat));
-    const start = (machine: Machine, node: string, more: object): Promise<ChildProcess> => {
+    const start = (machine: Host, node: string, more: object): Promise<ChildProcess> => {
       const listen = { host: machine.address, port: MESH_PORT };
       const seeds = [`${this.public.address}:${MESH_PORT}`];
       const mesh = { node, listen, seeds, secret: SECRET, limits: LIMITS };
       return this.#processes.run(machine, "rtc-node.js", { mesh, ...more });
     };
-    const [first, second] = this.#homes as [Machine, Machine];
+    const [first, second] = this.#homes as [Host, Host];
     this.hub = await start(this.public, "hub", { stunHost: this.public.address });
     this.first = await start(first, "first", { iceServers });
     this.second = await start(second, "second", { iceServers });

@@ -4,8 +4,7 @@
  *
  *   sm-PID-N-1-home ── veth ── sm-PID-N-1 (masquerade) ── the network of namespaces.ts
  */
-import { ip } from "../../../apps/demo/src/tomcat/namespaces.js";
-import type { Machine } from "../../kit/networks/namespaces.js";
+import { type Host, ip } from "@session-mesh/rig";
 
 const ROUTER = "192.168.7.1";
 /** The address of every machine behind a router. */
@@ -30,9 +29,9 @@ export interface Nat {
 
 /** Makes a router of a machine, and a machine behind it. */
 export async function putBehindNat(
-  { namespace: router }: Machine,
+  { namespace: router }: Host,
   { isSymmetric }: Nat = { isSymmetric: false },
-): Promise<Machine> {
+): Promise<Host> {
   const namespace = `${router}-home`;
   await ip("netns", "add", namespace);
   await ip("-n", router, "link", "add", "home", "type", "veth", "peer", "net", "netns", namespace);
@@ -48,6 +47,6 @@ export async function putBehindNat(
 }
 
 /** Removes what {@link putBehindNat} made; the router stays. */
-export async function removeHome({ namespace }: Machine): Promise<void> {
+export async function removeHome({ namespace }: Host): Promise<void> {
   await ip("netns", "del", namespace);
 }

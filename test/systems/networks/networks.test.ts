@@ -6,11 +6,11 @@
  * Left out, with the reason printed, where the machine lets no test have namespaces.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { whyNoNamespaces } from "@session-mesh/rig";
 import { afterEach, describe, expect, test } from "vitest";
 import { sharedSetup } from "../../kit/runner/shared-setup.js";
 import { Browser } from "../../kit/blackbox/browser.js";
 import { Lab } from "./lab.js";
-import { whyNoNamespaces } from "../../kit/networks/namespaces.js";
 
 const CUT_MS = 4_000;
 const SLOW_MACHINE_MS = 180_000;

@@ -2,8 +2,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type Program, scratchDirectory, until } from "../../kit/index.js";
-import { whyNoNamespaces } from "../../kit/networks/namespaces.js";
+import { type Program, scratchDirectory, until, whyNoNamespaces } from "../../kit/index.js";
 import { missingFor } from "../../kit/sites/tomcats.js";
 import { copyPackages, openSite, type Server, type Site } from "../../kit/sites/machines.js";
 import { BASE, PlainTomcat } from "./plain-tomcat.js";

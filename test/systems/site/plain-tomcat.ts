@@ -3,8 +3,7 @@ import { execFileSync } from "node:child_process";
 import { copyFileSync, cpSync, mkdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { tempFolder, until } from "../../kit/index.js";
-import { connectorXml, EAGER, writeBase } from "../../kit/sites/catalina.js";
+import { connectorXml, EAGER, tempFolder, until, writeBase } from "../../kit/index.js";
 import { jarsOf, type Release, TomcatFactory } from "../../kit/sites/tomcats.js";
 import type { Server } from "../../kit/sites/machines.js";
 

@@ -3,15 +3,18 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { freePort, Program, tempFolder, whenOver } from "../../kit/index.js";
-import { BUILT } from "../../kit/sidecars/sidecars.js";
 import {
   catalinaArguments,
   connectorXml,
   EAGER,
+  freePort,
+  Program,
   serverXml,
+  tempFolder,
+  whenOver,
   writeBase,
-} from "../../kit/sites/catalina.js";
+} from "../../kit/index.js";
+import { BUILT } from "../../kit/sidecars/sidecars.js";
 import { BOOT_3, BOOT_4, Builder, QUICK_JVM, starter } from "../../kit/sites/spring-boot/build.js";
 import { MINUTES, missing, Shopper, Site } from "../../kit/sites/spring-boot/site.js";
 import { jarsOf } from "../../kit/sites/tomcats.js";

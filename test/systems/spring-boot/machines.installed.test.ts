@@ -2,8 +2,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { whyNoNamespaces } from "../../kit/networks/namespaces.js";
-import { tempFolder, whenOver } from "../../kit/index.js";
+import { tempFolder, whenOver, whyNoNamespaces } from "../../kit/index.js";
 import { copyPackages, openSite, type Server } from "../../kit/sites/machines.js";
 import { BOOT_4, Builder, QUICK_JVM } from "../../kit/sites/spring-boot/build.js";
 import { missing, MINUTES } from "../../kit/sites/spring-boot/site.js";

@@ -2,9 +2,8 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { tempFolder } from "../../kit/index.js";
+import { tempFolder, writeBase } from "../../kit/index.js";
 import { oneAtATime } from "../../kit/runner/one-at-a-time.js";
-import { writeBase } from "../../kit/sites/catalina.js";
 import { jarsOf } from "../../kit/sites/tomcats.js";
 
 const SOURCES = join(import.meta.dirname, "java/cdi/shop");

@@ -2,8 +2,7 @@
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
-import { freePort } from "../../kit/networks/ports.js";
-import { until } from "../../kit/until.js";
+import { freePort, until } from "@session-mesh/rig";
 
 /** Three writes change the id, and the fourth saves the login. */
 export const WRITES = { "the change of the id": 1, "the end of the old id": 3, "the save": 4 };

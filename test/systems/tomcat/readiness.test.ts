@@ -2,9 +2,16 @@
 import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { freePort, until, whenOver } from "../../kit/index.js";
+import {
+  connectorXml,
+  EAGER,
+  freePort,
+  serverXml,
+  until,
+  whenOver,
+  writeBase,
+} from "../../kit/index.js";
 import { startPatientSidecars } from "../../kit/sidecars/sidecars.js";
-import { connectorXml, EAGER, serverXml, writeBase } from "../../kit/sites/catalina.js";
 import { portOf } from "./cluster.js";
 import { missingFor, type Release, TomcatFactory } from "../../kit/sites/tomcats.js";
 

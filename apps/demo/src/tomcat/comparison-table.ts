@@ -1,7 +1,7 @@
 /** A Markdown table that compares the losses and costs of the session managers. */
+import type { ManagerName } from "@session-mesh/rig/site";
 import type { Report } from "../outcome/report.js";
 import type { Tally } from "../outcome/tally.js";
-import type { ManagerName } from "./session-managers.js";
 
 /** The figures of one run. */
 export interface Compared {

@@ -10,11 +10,10 @@
 import { mkdtemp, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { missingPackages, Reaper } from "@session-mesh/rig";
 import { UsageError } from "../options.js";
 import { comparisonTable } from "./comparison-table.js";
-import { missingPackages } from "./debian.js";
 import { readOptions, type TomcatDemoOptions, USAGE } from "./options.js";
-import { Reaper } from "./reaper.js";
 import { type Outcome, run } from "./run.js";
 
 const INTERRUPTED_CODE = 130;

@@ -1,7 +1,7 @@
 /** Parses and validates the command line. */
 import { parseArgs } from "node:util";
+import { type ManagerName, MANAGERS } from "@session-mesh/rig/site";
 import { UsageError, wholeNumber } from "../options.js";
-import { MANAGERS, type ManagerName } from "./session-managers.js";
 
 /** The options of one run. */
 export interface TomcatDemoOptions {

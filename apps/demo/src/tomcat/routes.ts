@@ -3,12 +3,9 @@
  * kill interrupted.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Received } from "../users/http-client.js";
+import { type Daemon, type Received, SERVER_HEADER } from "@session-mesh/rig";
+import { type Place, RETRIES_HEADER, type Site } from "@session-mesh/rig/site";
 import type { Route, Storefront } from "../users/storefront.js";
-import { SERVER_HEADER } from "../users/storefront.js";
-import type { Daemon } from "./daemon.js";
-import { RETRIES_HEADER } from "./haproxy.js";
-import type { Place, Site } from "./site.js";
 
 interface Killing {
   readonly server: string;
@@ -64,7 +61,7 @@ export class Routes implements Storefront {
   async kill({ tomcat, machine }: Place, daemon: Daemon): Promise<void> {
     const killing: Killing = { server: tomcat.name, untilMs: Number.POSITIVE_INFINITY };
     this.#killings.push(killing);
-    await daemon.kill();
+    await daemon.stop();
     await this.#site.haproxy.untilDown(machine);
     killing.untilMs = performance.now();
   }

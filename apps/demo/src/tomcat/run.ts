@@ -3,6 +3,8 @@
  * judges.
  */
 import { join } from "node:path";
+import type { Reaper } from "@session-mesh/rig";
+import { MANAGER_TITLES, type ManagerName, Site } from "@session-mesh/rig/site";
 import { isEnoughApart, type Verdict, verdicts } from "../outcome/promises.js";
 import { type Report, reportOf } from "../outcome/report.js";
 import { Tally } from "../outcome/tally.js";
@@ -13,9 +15,6 @@ import type { Ended, Ledger } from "../users/ledger.js";
 import { readBack } from "../users/read-back.js";
 import type { Compared } from "./comparison-table.js";
 import type { TomcatDemoOptions } from "./options.js";
-import type { Reaper } from "./reaper.js";
-import { MANAGER_TITLES, type ManagerName } from "./session-managers.js";
-import { Site } from "./site.js";
 import { playStoryline } from "./storyline.js";
 import { Routes } from "./routes.js";
 

@@ -3,9 +3,9 @@
  * Tomcat, a killed sidecar, and a cut that heals.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Place, Site } from "@session-mesh/rig/site";
 import type { Tally } from "../outcome/tally.js";
 import type { Routes } from "./routes.js";
-import type { Place, Site } from "./site.js";
 
 /** The dependencies of the storyline. */
 interface StorylineOptions {
@@ -50,17 +50,19 @@ async function deploy({ site, tally, say }: StorylineOptions, place: Place): Pro
   place.isOut = true;
   await site.haproxy.drain(machine);
   say(`  ${tomcat.name} finished its requests and receives no new ones`);
-  const exit = await tomcat.daemon?.end("SIGTERM");
-  if (exit?.code !== TERMINATED_CODE && exit?.code !== 0) {
+  const code = await tomcat.daemon?.stop("SIGTERM");
+  if (code !== TERMINATED_CODE && code !== 0) {
     tally.badExits += 1;
-    tally.note(`${tomcat.name} exited with ${exit?.signal ?? `code ${exit?.code}`} when deployed`);
+    tally.note(
+      `${tomcat.name} exited with ${tomcat.daemon?.child.signalCode ?? `code ${code}`} when deployed`,
+    );
   }
   await tomcat.deploy(site.webapps.v2);
   await site.startTomcat(place);
   await site.haproxy.restore(machine);
   await site.untilWell(place);
   tally.deploys += 1;
-  say(`  ${tomcat.name} runs the new version as process ${tomcat.daemon?.pid}`);
+  say(`  ${tomcat.name} runs the new version as process ${tomcat.daemon?.child.pid}`);
 }
 
 /** The balancer is not told of it. */
@@ -70,7 +72,7 @@ async function deployBroken({ site, say }: StorylineOptions, place: Place): Prom
   );
   place.isOut = true;
   const rollout = place.tomcat.startRollout(site.webapps.broken);
-  const { code } = await rollout.exited;
+  const code = await rollout.exited;
   for (const line of rollout.logTail().split("\n")) say(`  | ${line}`);
   if (!rollout.logTail().includes("SM_RELEASE_ROLLED_BACK")) {
     throw new Error(`${rollout.name} exited with ${code}, and did not put the old release back`);
@@ -84,13 +86,13 @@ async function killTomcat(options: StorylineOptions, place: Place): Promise<void
   const { tomcat } = place;
   const { daemon } = tomcat;
   if (!daemon) return;
-  say(`kill -9 ${daemon.pid}: ${tomcat.name}`);
+  say(`kill -9 ${daemon.child.pid}: ${tomcat.name}`);
   place.isOut = true;
   await routes.kill(place, daemon);
   tally.kills += 1;
   await sleep(PAUSE_MS);
   await site.startTomcat(place);
-  say(`  ${tomcat.name} is back as process ${tomcat.daemon?.pid}`);
+  say(`  ${tomcat.name} is back as process ${tomcat.daemon?.child.pid}`);
 }
 
 async function killSidecar(options: StorylineOptions, place: Place): Promise<void> {
@@ -98,7 +100,7 @@ async function killSidecar(options: StorylineOptions, place: Place): Promise<voi
   const { tomcat, sidecar } = place;
   const daemon = sidecar?.daemon;
   if (!sidecar || !daemon) return;
-  say(`kill -9 ${daemon.pid}: ${sidecar.name}; ${tomcat.name} keeps running`);
+  say(`kill -9 ${daemon.child.pid}: ${sidecar.name}; ${tomcat.name} keeps running`);
   place.isOut = true;
   await routes.kill(place, daemon);
   tally.kills += 1;
@@ -106,7 +108,7 @@ async function killSidecar(options: StorylineOptions, place: Place): Promise<voi
   sidecar.start();
   await site.untilWell(place);
   await site.untilMet();
-  say(`  ${sidecar.name} is back as process ${sidecar.daemon?.pid}`);
+  say(`  ${sidecar.name} is back as process ${sidecar.daemon?.child.pid}`);
   await sleep(PAUSE_MS);
 }
 

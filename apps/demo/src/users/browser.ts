@@ -1,10 +1,10 @@
 /**
  * A user's browser: a cookie jar, and requests through the balancer that are counted.
  */
+import { type Received, send, SERVER_HEADER } from "@session-mesh/rig";
 import { CookieJar } from "tough-cookie";
-import { type Received, send } from "./http-client.js";
 import type { Tally } from "../outcome/tally.js";
-import { SERVER_HEADER, type Storefront } from "./storefront.js";
+import type { Storefront } from "./storefront.js";
 
 /** The result of a request. */
 export interface Answer {

@@ -1,7 +1,7 @@
 /**
  * Requests to one process directly, past the balancer; not counted as a user's.
  */
-import { send } from "./http-client.js";
+import { send } from "@session-mesh/rig";
 import type { Shown } from "./shown.js";
 
 /** Long enough for a busy machine. */

@@ -1,10 +1,7 @@
 /**
  * The shop as users reach it: its addresses, and how its responses are read.
  */
-import type { Received } from "./http-client.js";
-
-/** The header that names the answering server. */
-export const SERVER_HEADER = "demo-server";
+import type { Received } from "@session-mesh/rig";
 
 /** What all users of a run know of the shop. */
 export interface Storefront {

@@ -2,11 +2,9 @@
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { freePort, Program, scratchDirectory } from "@session-mesh/rig";
 import { type Answer, Browser } from "session-mesh/testing";
-import { scratchDirectory } from "../../folders.js";
 import type { LinkedSidecars } from "../../sidecars/linked-sidecars.js";
-import { freePort } from "../../networks/ports.js";
-import { Program } from "../../processes/program.js";
 import { type Sidecar, startPatientSidecars } from "../../sidecars/sidecars.js";
 import { QUICK_JVM } from "./build.js";
 

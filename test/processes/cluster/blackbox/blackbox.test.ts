@@ -3,10 +3,10 @@
  * behind links that can be cut. run.ts makes longer runs.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { inParallel } from "@session-mesh/rig";
 import { expect, test, type TestContext, vi } from "vitest";
 import type { AppServer, ClusterOptions } from "../../../kit/blackbox/cluster.js";
 import { Course, runRandom } from "../../../kit/blackbox/course.js";
-import { inParallel } from "../../../kit/blackbox/in-parallel.js";
 import type { Visitor } from "../../../kit/blackbox/visitor.js";
 
 // The tests mostly wait for readiness and timeouts, so two of them overlap.

@@ -3,10 +3,9 @@
  * many writes, increments, pairs of writes, a logout and a redirect.
  */
 import { describe, expect, test } from "vitest";
-import { Browser, until } from "../../../kit/index.js";
+import { Browser, inParallel, until } from "../../../kit/index.js";
 import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 import { Cluster, type ClusterOptions } from "../../../kit/blackbox/cluster.js";
-import { inParallel } from "../../../kit/blackbox/in-parallel.js";
 
 const BUSY_MACHINE_MS = 60_000;
 const LINK_DELAY_MS = 2;

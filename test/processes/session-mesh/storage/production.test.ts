@@ -3,9 +3,8 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { Program, tempFolder, until, whenOver } from "../../../kit/index.js";
+import { PortBlock, Program, tempFolder, until, whenOver } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
-import { PortBlock } from "../../../kit/networks/port-block.js";
 
 vi.setConfig({ testTimeout: 120_000 });
 

@@ -5,8 +5,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type Program, scratchDirectory, until } from "../../../kit/index.js";
-import { whyNoNamespaces } from "../../../kit/networks/namespaces.js";
+import { type Program, scratchDirectory, until, whyNoNamespaces } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
 import {
   copyPackages,

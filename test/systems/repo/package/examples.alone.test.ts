@@ -11,9 +11,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 import express from "express";
 import { afterAll, beforeAll, describe, test, type TestContext, vi } from "vitest";
 import { WebSocket } from "ws";
-import { Browser, listen, Program, scratchDirectory, until } from "../../../kit/index.js";
+import {
+  Browser,
+  listen,
+  PortBlock,
+  Program,
+  scratchDirectory,
+  until,
+} from "../../../kit/index.js";
 import { copyProject } from "../../../kit/packed/pinned.js";
-import { PortBlock } from "../../../kit/networks/port-block.js";
 import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
 import {
   build,

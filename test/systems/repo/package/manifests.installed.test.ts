@@ -10,8 +10,13 @@ import { buildSync } from "esbuild";
 import { load, loadAll } from "js-yaml";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { loadConfig } from "../../../../packages/sidecar/src/config/load.js";
-import { type Program, scratchDirectory, tempFolder, whenOver } from "../../../kit/index.js";
-import { whyNoNamespaces } from "../../../kit/networks/namespaces.js";
+import {
+  type Program,
+  scratchDirectory,
+  tempFolder,
+  whenOver,
+  whyNoNamespaces,
+} from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
 import { copyPackages, openSite, type Server } from "../../../kit/sites/machines.js";
 

@@ -3,10 +3,10 @@
  */
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import { listenOnLoopback } from "@session-mesh/rig";
 import { build } from "esbuild";
 import type { Browser } from "playwright-core";
 import { type WebSocket, WebSocketServer } from "ws";
-import { listenOnLoopback } from "../../../kit/networks/ports.js";
 
 const SCRIPT = "/script.js";
 const PAGE = `<!doctype html><title>A transport</title><script src="${SCRIPT}"></script>`;

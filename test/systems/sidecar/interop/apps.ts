@@ -1,9 +1,8 @@
 /** Starts the test application of each language with the code of a recipe, in its usual server. */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { freePort, Program } from "@session-mesh/rig";
 import { type AppCommand, type AppProcess, startApp } from "../../../kit/processes/app-process.js";
-import { freePort } from "../../../kit/networks/ports.js";
-import { Program } from "../../../kit/processes/program.js";
 import { ROOT } from "../../../kit/sources.js";
 
 const APPS = join(ROOT, "test/systems/sidecar/interop/apps");

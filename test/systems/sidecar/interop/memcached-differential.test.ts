@@ -4,12 +4,11 @@
  */
 import { userInfo } from "node:os";
 import { join } from "node:path";
+import { Program, scratchDirectory } from "@session-mesh/rig";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { MemcachedServer } from "../../../../packages/sidecar/src/protocols/memcached/server.js";
-import { scratchDirectory } from "../../../kit/folders.js";
 import { type TestListener, openLinkedListeners } from "../../../kit/sidecars/redis-listener.js";
-import { Program } from "../../../kit/processes/program.js";
 import { exchange, openMemcached } from "../../../kit/sidecars/memcached-listener.js";
 import type { Place } from "../../../kit/sidecars/raw-client.js";
 import { missing } from "../../../kit/processes/debian.js";

@@ -2,20 +2,20 @@
 import { execFileSync, spawn } from "node:child_process";
 import { copyFileSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { runningTomcats } from "../../../../apps/cli/src/tomcat/local/processes.js";
-import { findRunningTomcat } from "../../../../apps/cli/src/tomcat/local/running-tomcat.js";
-import { freePort } from "../../../kit/networks/ports.js";
-import { Program } from "../../../kit/processes/program.js";
-import { BUILT } from "../../../kit/sidecars/sidecars.js";
-import { until } from "../../../kit/until.js";
-import { ROOT } from "../../../kit/sources.js";
 import {
   catalinaArguments,
   connectorXml,
   EAGER,
+  freePort,
+  Program,
   serverXml,
+  until,
   writeBase,
-} from "../../../kit/sites/catalina.js";
+} from "@session-mesh/rig";
+import { runningTomcats } from "../../../../apps/cli/src/tomcat/local/processes.js";
+import { findRunningTomcat } from "../../../../apps/cli/src/tomcat/local/running-tomcat.js";
+import { BUILT } from "../../../kit/sidecars/sidecars.js";
+import { ROOT } from "../../../kit/sources.js";
 import { jarsOf, type Release } from "../../../kit/sites/tomcats.js";
 
 export const ROUTE = "/META-INF/session-mesh/ready";

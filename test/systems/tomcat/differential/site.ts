@@ -12,8 +12,7 @@
 import { cpSync, existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { freePort } from "../../../kit/index.js";
-import { writeBase } from "../../../kit/sites/catalina.js";
+import { freePort, writeBase } from "../../../kit/index.js";
 import { JAVA_21, type Tomcat, type TomcatFactory } from "../../../kit/sites/tomcats.js";
 
 /** Where test/systems/tomcat/fetch.sh unpacks Debian's applications. */

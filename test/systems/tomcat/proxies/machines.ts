@@ -3,14 +3,21 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { withLateBinding } from "../../../../apps/cli/src/tomcat/local/server-xml.js";
-import { freePort, until, whenOver } from "../../../kit/index.js";
+import {
+  connectorXml,
+  EAGER,
+  freePort,
+  serverXml,
+  until,
+  whenOver,
+  writeBase,
+} from "../../../kit/index.js";
 import {
   type Sidecar,
   startPatientSidecars,
   startSidecar,
   startSidecars,
 } from "../../../kit/sidecars/sidecars.js";
-import { connectorXml, EAGER, serverXml, writeBase } from "../../../kit/sites/catalina.js";
 import { portOf } from "../cluster.js";
 import { realmOf } from "../differential/site.js";
 import {

@@ -2,8 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { freePort, runNode, whenOver } from "../../../kit/index.js";
-import { TcpLink } from "../../../kit/networks/tcp-link.js";
+import { freePort, runNode, TcpLink, whenOver } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { BUILT, type Sidecar, startSidecar } from "../../../kit/sidecars/sidecars.js";
 import { hasChromium, launchChromium } from "./chromium.js";

@@ -1,7 +1,7 @@
 /** The table's app as a program. A message from its parent sets the date ahead. */
 import { createServer } from "node:http";
+import { listenOnLoopback } from "@session-mesh/rig";
 import { createMesh, drainOnSignal, type MeshOptions } from "session-mesh";
-import { listenOnLoopback } from "../../../../kit/networks/ports.js";
 import { createApp } from "../../../../kit/scenarios/drivers/app.js";
 
 export interface Settings {

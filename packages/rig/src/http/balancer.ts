@@ -12,10 +12,11 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createProxyServer, type ProxyServer } from "httpxy";
-import { listenFrom } from "./free-port.js";
+import { listenFrom } from "../network/ports.js";
 import { Upstream } from "./upstream.js";
-import { SERVER_HEADER } from "./users/storefront.js";
 
+/** The header that names the answering server. */
+export const SERVER_HEADER = "demo-server";
 /** Tells the client how many servers its request was sent to. */
 export const ATTEMPTS_HEADER = "demo-attempts";
 /** On a 502: the request was in flight on a process that was killed, and may have been done. */

@@ -1,6 +1,4 @@
-/**
- * The Debian programs that the demo runs, and where they are.
- */
+/** The Debian programs of a Tomcat site, and where they are. */
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 

@@ -5,7 +5,7 @@
  */
 import { Agent } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
-import { send } from "./users/http-client.js";
+import { send } from "./http-client.js";
 
 const POLL_INTERVAL_MS = 200;
 /** Long, so that a busy machine does not take a server out. */

@@ -17,7 +17,11 @@ export type Look<T> = () => T | Falsy | Promise<T | Falsy>;
  * Resolves to the first truthy result of `look`; what `look` throws ends the wait. `what` completes
  * "waited until". To retry an `expect`, use `vi.waitFor`, which reports the last difference.
  */
-export async function until<T>(what: string, look: Look<T>, timeoutMs = TIMEOUT_MS): Promise<T> {
+export async function until<T>(
+  what: string,
+  look: Look<T>,
+  timeoutMs: number = TIMEOUT_MS,
+): Promise<T> {
   const startMs = performance.now();
   for (;;) {
     const waitedMs = performance.now() - startMs;

@@ -3,10 +3,10 @@
  */
 import { cp, mkdir, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { Daemon } from "./daemon.js";
-import { TOMCAT_HOME } from "./debian.js";
+import { Daemon } from "../processes/daemon.js";
+import type { Reaper } from "../processes/reaper.js";
+import { TOMCAT_HOME } from "../servers/debian.js";
 import type { Machine } from "./machines.js";
-import type { Reaper } from "./reaper.js";
 import type { ManagerXml } from "./session-managers.js";
 import { SESSION_MESH } from "./sidecar.js";
 

@@ -1,14 +1,14 @@
 /**
- * Registers the demo's resources with a separate process, which removes them when the demo ends.
+ * Registers resources with a separate process, which removes them when this one ends.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 
 /** The compiled program, also if a benchmark or a test has loaded this file from the sources. */
-const REAPER = fileURLToPath(new URL("../../dist/tomcat/reaper-process.js", import.meta.url));
+const REAPER = fileURLToPath(new URL("../../dist/processes/reaper-process.js", import.meta.url));
 
-/** The demo's end of the pipe. */
+/** The owner's end of the pipe. */
 export class Reaper {
   readonly #child: ChildProcess;
 

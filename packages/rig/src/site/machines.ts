@@ -4,13 +4,13 @@
  *   balancer ── hub ── bridge ─┬─ machine-1  10.0.0.1
  *   (its servers' connections) └─ machine-2  10.0.0.2
  *
- * Between namespaces a firewall cuts, silently, as a switch that fails would; between ports, a gate
+ * Between namespaces a firewall cuts, silently, as a switch that fails would; between ports, a link
  * before each sidecar does, and what else talks between machines cannot be cut there.
  */
-import { freePort } from "../free-port.js";
-import { MeshGate } from "../mesh-gate.js";
-import { type Host, Namespaces } from "./namespaces.js";
-import type { Reaper } from "./reaper.js";
+import { type Host, Namespaces } from "../network/namespaces.js";
+import { freePort } from "../network/ports.js";
+import { TcpLink } from "../network/tcp-link.js";
+import type { Reaper } from "../processes/reaper.js";
 
 /** Where the programs of one machine listen. */
 interface Ports {
@@ -62,18 +62,13 @@ const PORTS: Ports = {
   admin: 7947,
 };
 
-let networkCount = 0;
-
 /** Makes the machines. */
 export function openMachines(reaper: Reaper): Promise<Machines> {
   return process.getuid?.() === 0 ? openNamespaces(reaper) : openLoopback();
 }
 
 async function openNamespaces(reaper: Reaper): Promise<Machines> {
-  networkCount += 1;
-  const network = new Namespaces(`smt-${process.pid}-${networkCount}`, NUMBERS.length);
-  for (const { namespace } of [network.hub, ...network.machines]) reaper.namespace(namespace);
-  await network.build();
+  const network = await Namespaces.open(NUMBERS.length, reaper);
   return {
     all: network.machines.map((host, index) => ({
       ...host,
@@ -94,13 +89,9 @@ async function openNamespaces(reaper: Reaper): Promise<Machines> {
 }
 
 async function openLoopback(): Promise<Machines> {
-  const gates: MeshGate[] = [];
+  const links = new Map<TcpLink, number>();
   const all: Machine[] = [];
-  // Only the other sidecar dials a sidecar.
-  const onlyOne = { of: () => Promise.resolve("peer") };
   for (const number of NUMBERS) {
-    const gate = await MeshGate.open(onlyOne);
-    gates.push(gate);
     const ports: Ports = {
       apache: await freePort(),
       tomcat: await freePort(),
@@ -109,21 +100,30 @@ async function openLoopback(): Promise<Machines> {
       mesh: await freePort(),
       admin: await freePort(),
     };
-    gate.openTo(ports.mesh);
+    const link = await TcpLink.open(ports.mesh);
+    links.set(link, ports.mesh);
     const address = "127.0.0.1";
-    all.push({ number, namespace: undefined, address, ports, meshAddress: gate.address });
+    all.push({
+      number,
+      namespace: undefined,
+      address,
+      ports,
+      meshAddress: `${address}:${link.port}`,
+    });
   }
-  const letThrough = (nodes: ReadonlySet<string>): Promise<void> => {
-    for (const gate of gates) gate.cut(nodes);
-    return Promise.resolve();
+  const setCut = async (isCut: boolean): Promise<void> => {
+    for (const [link, port] of links) {
+      link.portBehind = isCut ? undefined : port;
+      if (isCut) link.reset();
+    }
   };
   return {
     all,
     kind: "not running as root: two machines on loopback ports",
     hub: undefined,
     areCutWhole: false,
-    cut: () => letThrough(new Set(["peer"])),
-    heal: () => letThrough(new Set()),
+    cut: () => setCut(true),
+    heal: () => setCut(false),
     unplug: () => Promise.reject(new Error("only root can unplug a machine")),
   };
 }

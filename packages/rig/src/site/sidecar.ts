@@ -1,14 +1,14 @@
 /** Runs one machine's sidecar with `session-mesh serve` and a configuration file. */
 import { execFile } from "node:child_process";
-import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { Daemon } from "./daemon.js";
+import { Daemon } from "../processes/daemon.js";
+import type { Reaper } from "../processes/reaper.js";
 import type { Machine } from "./machines.js";
-import type { Reaper } from "./reaper.js";
 
 /** The settings of a sidecar. */
 interface SidecarOptions {
@@ -66,17 +66,11 @@ export class Sidecar {
 
   /** The number of linked peers, or undefined if the sidecar does not answer. */
   async peerCount(): Promise<number | undefined> {
-    const socket = connect(this.#socketFile);
-    socket.setEncoding("utf8");
-    let text = "";
-    socket.on("data", (chunk: string) => (text += chunk));
-    try {
-      socket.end(`AUTH ${this.#options.secret}\r\nMESH.INFO\r\nQUIT\r\n`);
-      await once(socket, "close");
-    } catch {
-      return undefined;
-    }
-    const found = /peers\r\n(?::|\$\d+\r\n)(\d+)/.exec(text)?.[1];
+    const socket = connect(this.#socketFile).end(
+      `AUTH ${this.#options.secret}\r\nMESH.INFO\r\nQUIT\r\n`,
+    );
+    const info = await text(socket).catch(() => "");
+    const found = /peers\r\n(?::|\$\d+\r\n)(\d+)/.exec(info)?.[1];
     return found === undefined ? undefined : Number(found);
   }
 

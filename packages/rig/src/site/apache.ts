@@ -1,10 +1,10 @@
 /** Runs Apache httpd before its own machine's Tomcat, as the Tomcat guide sets it up. */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { Daemon } from "./daemon.js";
-import { programPath } from "./debian.js";
+import { Daemon } from "../processes/daemon.js";
+import type { Reaper } from "../processes/reaper.js";
+import { programPath } from "../servers/debian.js";
 import type { Machine } from "./machines.js";
-import type { Reaper } from "./reaper.js";
 
 /** The path that HAProxy checks. */
 export const READINESS_PATH = "/META-INF/session-mesh/ready";

@@ -4,23 +4,22 @@
  *   main    ─▶ either machine, whichever is next       what all users come in by
  *   side 1  ─▶ machine 1 alone,   side 2 ─▶ machine 2  while the machines are cut off one another
  */
-import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import { freePort } from "../free-port.js";
-import { SERVER_HEADER } from "../users/storefront.js";
+import { text } from "node:stream/consumers";
+import { SERVER_HEADER } from "../http/balancer.js";
+import { freePort } from "../network/ports.js";
+import { Daemon } from "../processes/daemon.js";
+import type { Reaper } from "../processes/reaper.js";
+import { programPath } from "../servers/debian.js";
+import { until } from "../until.js";
 import { READINESS_PATH } from "./apache.js";
-import { Daemon } from "./daemon.js";
-import { programPath } from "./debian.js";
 import type { Machine, Machines } from "./machines.js";
-import type { Reaper } from "./reaper.js";
 
 /** The header with the number of retries: "0", "2", or "+2" if they went to another machine. */
 export const RETRIES_HEADER = "demo-retries";
 
-const POLL_MS = 50;
 /** Long enough for a busy machine. */
 const DEADLINE_MS = 60_000;
 
@@ -97,13 +96,8 @@ export class Haproxy {
   }
 
   async #until(machine: Machine, what: string, isMet: (row: Row) => boolean): Promise<void> {
-    const startedAtMs = performance.now();
-    while (!isMet(await this.#rowOf(machine))) {
-      if (performance.now() - startedAtMs > DEADLINE_MS) {
-        throw new Error(`timed out waiting until ${nameOf(machine)} ${what} in HAProxy`);
-      }
-      await sleep(POLL_MS);
-    }
+    const look = async (): Promise<boolean> => isMet(await this.#rowOf(machine));
+    await until(`${nameOf(machine)} ${what} in HAProxy`, look, DEADLINE_MS);
   }
 
   async #setState(machine: Machine, state: "maint" | "ready"): Promise<void> {
@@ -116,14 +110,8 @@ export class Haproxy {
     return Object.fromEntries(head.split(",").map((column, at) => [column, cells[at] ?? ""]));
   }
 
-  async #ask(command: string): Promise<string> {
-    const socket = connect(this.#adminSocket);
-    socket.setEncoding("utf8");
-    let text = "";
-    socket.on("data", (chunk: string) => (text += chunk));
-    socket.end(`${command}\n`);
-    await once(socket, "close");
-    return text;
+  #ask(command: string): Promise<string> {
+    return text(connect(this.#adminSocket).end(`${command}\n`));
   }
 }
 

@@ -6,7 +6,7 @@ import { cp, mkdir, readdir, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { SERVLET_API } from "./debian.js";
+import { SERVLET_API } from "../servers/debian.js";
 import { collectionsJar } from "./sidecar.js";
 
 /** The WAR of each release. */

@@ -1,5 +1,6 @@
 /** Any program as a process: its output, the wait for its start, and its end. */
 import { type ChildProcess, spawn, type SpawnOptions } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { type Look, until } from "../until.js";
 
 /** Only this much of the latest output is kept, so that a long benchmark cannot fill the memory. */
@@ -34,6 +35,10 @@ export class Program {
         resolve(code);
       });
     });
+  }
+
+  get hasEnded(): boolean {
+    return this.#hasEnded;
   }
 
   get output(): string {
@@ -96,4 +101,11 @@ export class Program {
       // The whole group has just ended.
     }
   }
+}
+
+/** The resident bytes of a process: now (`VmRSS`), or at their highest (`VmHWM`). NaN outside Linux. */
+export function memoryOf(pid: number, field: "VmRSS" | "VmHWM"): number {
+  if (process.platform !== "linux") return Number.NaN;
+  const status = readFileSync(`/proc/${pid}/status`, "utf8");
+  return Number.parseInt(status.split(`${field}:`)[1] ?? "", 10) * 1_024;
 }

@@ -1,6 +1,6 @@
 /**
- * Outlives the demo that started it, by a moment: when their pipe closes, for whatever reason, it ends
- * every process that the demo had, removes its network namespaces and its folder, and ends.
+ * Outlives the program that started it, by a moment: when their pipe closes, for whatever reason, it ends
+ * every process that the program had, removes its network namespaces and its folder, and ends.
  *
  *   adopt PID     forget PID     namespace NAME     folder PATH
  */
@@ -18,7 +18,7 @@ const pids = new Set<number>();
 const namespaces = new Set<string>();
 const folders = new Set<string>();
 
-// Ctrl-C is for the demo. This process reacts when the demo's pipe closes.
+// Ctrl-C is for the owner. This process reacts when the owner's pipe closes.
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => {});
 
 for await (const line of createInterface({ input: process.stdin })) {

@@ -4,13 +4,13 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { send } from "../users/http-client.js";
-import type { Server } from "../users/storefront.js";
+import { send } from "../http/http-client.js";
+import type { Daemon } from "../processes/daemon.js";
+import type { Reaper } from "../processes/reaper.js";
+import { until } from "../until.js";
 import { proxyLines, READINESS_PATH, startApache } from "./apache.js";
-import type { Daemon } from "./daemon.js";
 import { Haproxy } from "./haproxy.js";
 import { type Machine, type Machines, openMachines } from "./machines.js";
-import type { Reaper } from "./reaper.js";
 import {
   type CustomManager,
   meshXml,
@@ -56,7 +56,6 @@ export interface Place {
 
 /** Long enough for a busy machine. */
 const READY_DEADLINE_MS = 300_000;
-const READY_POLL_MS = 100;
 /** Time to reconnect after a cut, for DeltaManager, which does not report its members. */
 const MEETING_MS = 10_000;
 const MIB = 1_048_576;
@@ -111,7 +110,7 @@ export class Site {
   }
 
   /** The direct addresses of the machines in service. */
-  servers(): Server[] {
+  servers(): { node: string; origin: string }[] {
     return this.places
       .filter(({ isOut }) => !isOut)
       .map((place) => ({ node: place.tomcat.name, origin: this.urlOf(place) }));
@@ -130,19 +129,18 @@ export class Site {
 
   /** Resolves when a machine answers and health checks have seen it. Rejects when it ends instead. */
   async untilWell(place: Place): Promise<void> {
-    const startedAtMs = performance.now();
     const { apache, tomcat, sidecar, machine } = place;
-    while (
-      !((await this.haproxy.isUp(machine).catch(() => false)) && (await this.#answers(place)))
-    ) {
+    const isWell = async (): Promise<boolean> => {
       const daemons = [this.haproxy.daemon, apache, tomcat.daemon, sidecar?.daemon];
+      const isUp = await this.haproxy.isUp(machine).catch(() => false);
+      if (isUp && (await this.#answers(place))) return true;
       const ended = daemons.find((daemon) => daemon?.hasEnded);
       if (ended) throw new Error(`${ended.name} ended instead of serving:\n${ended.logTail()}`);
-      if (performance.now() - startedAtMs > READY_DEADLINE_MS) {
-        throw new Error(`timed out waiting for ${tomcat.name}:\n${tomcat.daemon?.logTail()}`);
-      }
-      await sleep(READY_POLL_MS);
-    }
+      return false;
+    };
+    await until(`${tomcat.name} serves`, isWell, READY_DEADLINE_MS).catch((error: unknown) => {
+      throw new Error(`${tomcat.name} has logged:\n${tomcat.daemon?.logTail()}`, { cause: error });
+    });
     place.isOut = false;
   }
 
@@ -150,13 +148,11 @@ export class Site {
   async untilMet(): Promise<void> {
     const sidecars = this.places.flatMap(({ sidecar }) => (sidecar ? [sidecar] : []));
     if (this.#hasDeltaManager) return void (await sleep(MEETING_MS));
-    const startedAtMs = performance.now();
-    while (performance.now() - startedAtMs < READY_DEADLINE_MS) {
+    const areLinked = async (): Promise<boolean> => {
       const counts = await Promise.all(sidecars.map((sidecar) => sidecar.peerCount()));
-      if (counts.every((count) => count === sidecars.length - 1)) return;
-      await sleep(READY_POLL_MS);
-    }
-    throw new Error("the sidecars did not reconnect after the network cut");
+      return counts.every((count) => count === sidecars.length - 1);
+    };
+    await until("the sidecars have reconnected", areLinked, READY_DEADLINE_MS);
   }
 
   /** Resident memory of Tomcat and sidecar, on average of both machines. */

@@ -4,8 +4,8 @@
  *
  *   node 1 ──dials node 2──▶ way 1→2 ──▶ node 2's port
  */
-import type { PortBlock } from "../networks/port-block.js";
-import { TcpLink } from "../networks/tcp-link.js";
+import type { PortBlock } from "./port-block.js";
+import { TcpLink } from "./tcp-link.js";
 
 /** `stall`: nothing arrives and nobody is told. `refuse`: connections break, and new ones are refused. */
 export type CutKind = "stall" | "refuse";
