@@ -195,10 +195,37 @@ describe("gauges", () => {
     expect(fill("membersMax")).toBe(3 / limits.membersMax);
     expect(fill("changeLogEntriesMax")).toBe(logFill.entries);
     expect(fill("changeLogBytesMax")).toBe(logFill.bytes);
-    const others = ["pushWindowBytesMax", "ackWaitersMax", "pullsMax", "tokenWaitersMax"];
-    for (const limit of [...others, "sessionsBytesMax"]) {
-      expect(fill(limit)).toBeGreaterThanOrEqual(0);
-    }
+    expect(sessions.bytes).toBeGreaterThan(0);
+    expect(fill("sessionsBytesMax")).toBe(sessions.bytes / limits.sessionsBytesMax);
+  });
+
+  test("show the share of each limit that waits for a silent peer", async () => {
+    const limits = { ackWaitersMax: 10, pullsMax: 20, tokenWaitersMax: 50 };
+    const cluster = await startCluster({ nodes: 2, mesh: { limits } });
+    const [a, b] = cluster.nodes;
+    const { origin } = await startAdmin(a);
+    const fills = async (): Promise<unknown[]> => {
+      const shown = await samples(origin);
+      const names = [...Object.keys(limits), "pushWindowBytesMax"];
+      return names.map((limit) => shown.get(`limit_fill_ratio{limit="${limit}"}`));
+    };
+    const [id] = await write(a, 1);
+    await cluster.settle();
+    cluster.stall(b);
+    const unseen = { seen: [7, 7] };
+    const waits = [
+      ...[1, 2, 3].map(() => write(a, 1)),
+      ...[1, 2].map(() => a.sessions.load(id!, unseen)),
+    ];
+    const shown = await fills();
+    const { inFlightBytes = 0 } = a.status().members.find(({ isSelf }) => !isSelf)!;
+    expect(inFlightBytes).toBeGreaterThan(0);
+    // The two reads share one question to the peer.
+    expect(shown).toEqual([3 / 10, 1 / 20, 2 / 50, inFlightBytes / a.limits.pushWindowBytesMax]);
+    await cluster.heal();
+    await cluster.clock.advance(1_000);
+    await Promise.all(waits);
+    expect(await fills()).toEqual([0, 0, 0, 0]);
   });
 
   test("the push window fills while a peer has not confirmed", async () => {
