@@ -65,6 +65,7 @@ final class ClosingId {
   }
 
   private final MeshSession session;
+  private final SessionServices services;
 
   /** The requests on this Tomcat that have closed an id, and have yet to end it. */
   private final Map<SessionAccess, Closure> closers = new ConcurrentHashMap<>(2);
@@ -72,8 +73,9 @@ final class ClosingId {
   /** The fields that this Tomcat has listed as removed. Its requests have yet to save that. */
   private final Set<String> listedHere = new CopyOnWriteArraySet<>();
 
-  ClosingId(MeshSession session) {
+  ClosingId(MeshSession session, SessionServices services) {
     this.session = session;
+    this.services = services;
   }
 
   /**
@@ -97,10 +99,9 @@ final class ClosingId {
     if (!closure.answer.hidesId()) return false;
     List<String> removed = session.content.fieldsRemovedBefore(askedAtNanos);
     listedHere.addAll(removed);
-    byte[] mark = ClosingMark.format(session, forMs, isLogout, removed);
-    return store(mark, session.services.sidecar.client)
-        && !hasChanges
-        && !session.content.hasRemovalsSince(askedAtNanos);
+    MeshClient client = services.sidecar.client;
+    byte[] mark = ClosingMark.format(session, client, forMs, isLogout, removed);
+    return store(mark, client) && !hasChanges && !session.content.hasRemovalsSince(askedAtNanos);
   }
 
   /**
@@ -123,7 +124,7 @@ final class ClosingId {
     boolean hasKeptId =
         closure.id.equals(session.getIdInternal()) && session.isLive() && !session.isSuperseded();
     if (hasKeptId && closure.answer.hidesId() && closers.size() == 1)
-      store(null, session.services.sidecar.failFastClient);
+      store(null, services.sidecar.failFastClient);
     closers.remove(access);
     if (!hasKeptId && closers.isEmpty()) listedHere.clear();
   }
@@ -160,7 +161,7 @@ final class ClosingId {
    * its logout, or else opens the id again.
    */
   Answer answerInMesh() {
-    MeshClient client = session.services.sidecar.client;
+    MeshClient client = services.sidecar.client;
     ClosingMark mark = ClosingMark.of(session);
     if (mark == null || !mark.hasLapsed(client)) return answerBy(mark);
     if (mark.isLogout) session.logOut(true);
@@ -178,10 +179,10 @@ final class ClosingId {
     Change change = new Change();
     change.put(ClosingMark.FIELD, mark);
     try {
-      session.sync.saver.saveDirectly(change, client);
+      session.saveDirectly(change, client);
       return true;
     } catch (MeshUnavailableException error) {
-      session.services.outcomes.onOutage();
+      services.outcomes.onOutage();
       return false;
     } catch (AttributeException tooLarge) {
       // A full session must still be able to log out. Other Tomcats serve it as it was saved.

@@ -50,7 +50,11 @@ final class ClosingMark {
 
   /** Returns the field for a mark that lapses after {@code forMs}, and extends the stored one. */
   static byte[] format(
-      MeshSession session, long forMs, boolean isLogout, Collection<String> removedFields) {
+      MeshSession session,
+      MeshClient client,
+      long forMs,
+      boolean isLogout,
+      Collection<String> removedFields) {
     ClosingMark stored = of(session);
     Map<String, String> removed = new LinkedHashMap<>();
     if (stored != null) removed.putAll(stored.removed);
@@ -59,7 +63,7 @@ final class ClosingMark {
       if (value != null) removed.put(field, hashOf(value));
     }
     StringBuilder text = new StringBuilder(hashOf(session.getIdInternal()));
-    text.append(SEPARATOR).append(nowMs(session.services.sidecar.client) + forMs);
+    text.append(SEPARATOR).append(nowMs(client) + forMs);
     text.append(SEPARATOR).append(isLogout || (stored != null && stored.isLogout));
     removed.forEach(
         (field, hash) -> text.append(SEPARATOR).append(field).append(SEPARATOR).append(hash));

@@ -84,7 +84,7 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
     Set<String> ids = new LinkedHashSet<>(keySet());
     for (MeshSession each : cache.liveSessions()) {
       boolean belongsToThisVersion =
-          each.usage.hasRequests() || services.application.serves(each.creatorVersion());
+          each.hasRequests() || services.application.serves(each.creatorVersion());
       if (belongsToThisVersion) ids.add(each.getIdInternal());
     }
     if (!ids.isEmpty()) return ids.size();

@@ -20,9 +20,13 @@ final class RequestTracker {
   private static final int ROUNDING_STEPS_PER_TIMEOUT = 20;
 
   private final MeshSession session;
+  private final SessionServices services;
+  private final SessionSync sync;
 
-  RequestTracker(MeshSession session) {
+  RequestTracker(MeshSession session, SessionServices services, SessionSync sync) {
     this.session = session;
+    this.services = services;
+    this.sync = sync;
   }
 
   void onAccess() {
@@ -58,7 +62,7 @@ final class RequestTracker {
 
   private void renew() {
     session.usage.touch();
-    session.sync.loader.renew(session.services.sidecar.client);
+    sync.loader.renew(services.sidecar.client);
   }
 
   void onEndAccess() {
@@ -66,7 +70,7 @@ final class RequestTracker {
     try {
       finishEndedAccesses(1);
       if (session.lifecycle.isUnsaved()
-          && !session.sync.hasDroppedChanges()
+          && !sync.hasDroppedChanges()
           && session.usage.requestCount.get() == 1)
         session.save(SaveRequest.outsideRequest(SaveTrigger.END));
       // The idle timeout counts from the end of a request. The load has already renewed the
@@ -74,7 +78,7 @@ final class RequestTracker {
       if (durationMs > Math.max(LONG_REQUEST_MS, session.idleMs() / ROUNDING_STEPS_PER_TIMEOUT))
         renew();
     } catch (RuntimeException error) {
-      session.services.outcomes.onLostChange(error);
+      services.outcomes.onLostChange(error);
     } finally {
       if (session.usage.requestCount.decrementAndGet() == 0) session.onLastRequestEnded();
     }
@@ -94,7 +98,7 @@ final class RequestTracker {
       try {
         if (isLast || each == currentThreadAccess || each.isRequestRecycled()) finishAccess(each);
       } catch (RuntimeException error) {
-        session.services.outcomes.onLostChange(error);
+        services.outcomes.onLostChange(error);
       }
     }
   }

@@ -160,8 +160,8 @@ public final class SessionTaker {
           session != null
               && session.isShared()
               && session.refresh(null, client) == LoadOutcome.FOUND
-              && session.closingId.answerHere(id) == Answer.SESSION
-              && session.closingId.answerInMesh() == Answer.SESSION;
+              && session.answerHere(id) == Answer.SESSION
+              && session.answerInMesh() == Answer.SESSION;
       return isCurrent ? session : null;
     } catch (MeshUnavailableException error) {
       LOG.debug("[session-mesh] the request's own lookup reports this too", error);

@@ -22,12 +22,13 @@ final class SiblingCookiePolicy {
    * Returns a check of whether the response may set the cookie of a sibling that was just created.
    * The check runs when the headers are sent.
    */
-  static BooleanSupplier cookieCheckFor(MeshSession sibling, String otherId) {
-    Map<String, byte[]> initialFields = sibling.content.storedFields();
+  static BooleanSupplier cookieCheckFor(
+      MeshSession sibling, SessionServices services, String otherId) {
+    Map<String, byte[]> initialFields = sibling.storedFields();
     return () -> {
-      Map<String, byte[]> siblingFields = sibling.content.storedFields();
+      Map<String, byte[]> siblingFields = sibling.storedFields();
       if (siblingFields.containsKey(UnsealedFields.USER)) return true;
-      Map<String, byte[]> otherFields = latestFields(sibling, otherId);
+      Map<String, byte[]> otherFields = latestFields(services, otherId);
       if (otherFields.containsKey(UnsealedFields.USER)) return false;
       // Neither session has a known user, but an application may keep its own login in any
       // attribute. So set the cookie only if the sibling has written an attribute, or has all the
@@ -47,11 +48,11 @@ final class SiblingCookiePolicy {
    * Returns the current fields of the session that has or had this id. The map is empty if that
    * session has ended or cannot be reached.
    */
-  private static Map<String, byte[]> latestFields(MeshSession session, String id) {
+  private static Map<String, byte[]> latestFields(SessionServices services, String id) {
     try {
-      return IdChangeLinks.loadLatest(session.services.sidecar.failFastClient, id).loaded.fields;
+      return IdChangeLinks.loadLatest(services.sidecar.failFastClient, id).loaded.fields;
     } catch (MeshUnavailableException error) {
-      session.services.outcomes.onOutage();
+      services.outcomes.onOutage();
       return Collections.emptyMap();
     }
   }
