@@ -4,7 +4,6 @@ import { beforeEach, expect, test } from "vitest";
 import { nameOfUser } from "../../../packages/sidecar/src/tomcat/user-names.js";
 import { linesOf } from "../../../packages/session-mesh/src/command/users.js";
 import { answerOf } from "../../../packages/session-mesh/src/health/sessions/answer.js";
-import type { Lookup } from "../../../packages/session-mesh/src/health/sessions/lookup.js";
 import { LOGIN_PATH } from "../../../packages/sidecar/src/keyspace/logins.js";
 import { useNamesOf } from "../../../packages/sidecar/src/keyspace/session-search.js";
 import { startCluster, stopDate, whenOver } from "../../kit/index.js";
@@ -36,9 +35,9 @@ async function sidecarOn(mesh: Mesh) {
       const set = ["SET", `${1 + fields.length / 2}`, "m", "1", ...fields];
       return redis.call("MESH.SAVE", key, `${30 * MINUTE}`, "create", ...set);
     },
-    report: async (name: string, ...facts: string[]) => {
+    report: async (name: string, keyPrefix = `tomcat:${name}:`, ...facts: string[]) => {
       await redis.call("MESH.REPORT", name, name, "serving", "0", "1.0", "9.9");
-      await redis.call("MESH.FACTS", name, ...facts);
+      await redis.call("MESH.FACTS", name, "keyPrefix", keyPrefix, ...facts);
     },
   };
 }
@@ -56,7 +55,7 @@ test("a tombstone is found by what a Tomcat has reported to another node, with a
   await a.create(`site:/café:${id}.web.one`);
   await a.redis.call("MESH.DESTROY", `site:/café:${id}.web.one`);
   expect((await answerFor(b.mesh, id)).text).toContain("No Tomcat has reported");
-  await a.report("/café", "keyPrefix", "site:/café:", "route", "web.one");
+  await a.report("/café", "site:/café:", "route", "web.one");
   const fate = { reason: "logged-out", application: "site:/café", endMs: a.mesh.nowMs() };
   for (const cookie of [id, `JSESSIONID=${id}.web.one`, `lb~${id}~web~one~.web.two`])
     expect((await answerFor(b.mesh, cookie)).fates).toMatchObject([fate]);
@@ -127,7 +126,7 @@ test("the mark of a session's end is no session", async () => {
   expect((await answerFor(b.mesh, id)).fates).toMatchObject([{ reason: "logged-out" }]);
 });
 
-test("a session has expired as soon as Tomcat is told so, even if a node of 0.20 calls it live", async () => {
+test("a session has expired as soon as Tomcat is told so", async () => {
   const { cluster, a, b, newId } = await twoSidecars();
   const id = newId();
   await a.report("/shop");
@@ -139,15 +138,6 @@ test("a session has expired as soon as Tomcat is told so, even if a node of 0.20
   await cluster.clock.advance((live?.endMs ?? 0) - a.mesh.nowMs() + 100);
   expect(String(await a.redis.call("MESH.LOAD", `tomcat:/shop:${id}`))).toMatch(/^expired/);
   expect((await answerFor(b.mesh, id)).text).toMatch(/^.*\/shop expired at .* 30 idle minutes/);
-
-  const query = { user: undefined, cookie: id, isEverywhere: false };
-  const own = await b.mesh.inspector.lookup(query, false);
-  const { name, digest } = own.sessions[0] as Required<Lookup["sessions"][0]>;
-  const beside = (copy: Lookup["sessions"][0]) =>
-    answerOf({ ...own, peers: [{ node: "old", sessions: [copy] }] }).reason;
-  expect(beside({ name, digest, status: "live" })).toBe("expired");
-  expect(beside({ name, digest: { a: 1, b: 2 }, status: "live" })).toBe("live");
-  expect(beside({ name, status: "destroyed" })).toBe("ended");
 
   await cluster.clock.advance(5 * MINUTE);
   expect((await answerFor(b.mesh, id)).reason).toBe("probably-expired");

@@ -12,11 +12,11 @@ import {
 } from "../../kit/sites/shipped-scripts.js";
 
 const ODD_WAR = "-it's a:shop##2 $HOME.war";
-const HOSTS = "a b refuses new earlier swapped slow sudoless tty merged judge fixed".split(" ");
+const HOSTS = "a b refuses new swapped slow sudoless tty merged judge fixed".split(" ");
 
 /**
- * What `session-mesh` does on a host. `new` and `judge` print their outcomes. `earlier` and `swapped`
- * have 0.20, and on `swapped` another job replaces the file. On `slow`, the user presses Ctrl-C. Only
+ * What `session-mesh` does on a host. `new`, `judge` and `swapped` print their outcomes. On
+ * `swapped`, another job replaces the file. On `slow`, the user presses Ctrl-C. Only
  * `b` has /shop-2. `merged` has a terminal, which carries its errors on stdout.
  */
 const ON_HOST = `
@@ -33,7 +33,7 @@ const ON_HOST = `
   case $host in
     new) outcome '"from":"1","to":"2","isChanged":true,"place":"n","behind":[{"place":"m","release":"1"}]'; exit ;;
     judge) outcome '"from":"1","to":"1","failsUsers":true'; exit 1 ;;
-    earlier | swapped) echo "Release: 1 -> 2"; exec echo "SHA-256 of the WAR: $(sha256sum <"$3" | cut -c-64)" ;;
+    swapped) outcome '"from":"1","to":"2","isChanged":true,"sha256":"'$(sha256sum <"$3" | cut -c-64)'"'; exit ;;
     slow) kill -INT 0 ;;
     sudoless) echo "sudo: a password is required" >&2; exit 1 ;;
     b) [ "$3" != previous ] || [ -z "$UNREADABLE" ] || exit 1
@@ -138,9 +138,9 @@ test("a host's errors count the same if a terminal carries them on stdout", asyn
   );
 });
 
-test("reads the outcome of a host of 0.20 too, and names a machine that is not in hosts", async () => {
-  expect(await run("hosts=earlier new", SHOP)).toMatch(
-    /^0 earlier: Release[^{]*earlier: 1 -> 2; new: 1 -> 2; Warning: m is not in hosts.* 1 of .shop/,
+test("reads the outcome of a host, and names a machine that is not in hosts", async () => {
+  expect(await run("hosts=new", SHOP)).toMatch(
+    /^0 [^{]*new: 1 -> 2; Warning: m is not in hosts.* 1 of .shop/,
   );
 });
 

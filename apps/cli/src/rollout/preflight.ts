@@ -98,7 +98,7 @@ async function viewOfSidecar(
 }
 
 /** Undefined unless this machine has a sidecar that answers. */
-export async function askLocalCluster(): Promise<ClusterReport | undefined> {
+async function askLocalCluster(): Promise<ClusterReport | undefined> {
   const [local] = (await findLocalNodes()).nodes;
   return local && askCluster(local.target).catch(() => undefined);
 }

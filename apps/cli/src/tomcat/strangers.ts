@@ -33,9 +33,7 @@ async function strangerTo(
   app: Application,
   sidecar: Redis,
 ): Promise<{ node: string; other: string } | undefined> {
-  // A sidecar reports an unknown command as a problem, and the running one may be older.
-  const [known] = (await sidecar.call("COMMAND", "INFO", "MESH.NAMESAKE")) as unknown[];
-  if (!known || app.current === undefined || !takesGlobalManager(app)) return undefined;
+  if (app.current === undefined || !takesGlobalManager(app)) return undefined;
   const { displayName, files } = ownFilesOf(app.current);
   const words = [`tomcat:${defaultName(app)}:`, app.tomcat.base, displayName, ...files];
   const reply = await sidecar.call("MESH.NAMESAKE", words);

@@ -71,7 +71,7 @@ export function copiesIn(lookup: Lookup): FoundCopies[] {
 async function askAll(admins: readonly string[], query: Query, access: Access): Promise<Found> {
   const answers = await Promise.all(admins.map((admin) => askOne(admin, query, access)));
   const lookups = answers.filter((answer) => "node" in answer);
-  const main = lookups.find(({ background }) => background) ?? lookups[0];
+  const [main] = lookups;
   if (!main) return answers[0] ?? { error: "The page reaches no node, and cannot search." };
   const peers = new Map<string, Lookup["peers"][number]>();
   // A node's own answer comes last, and so replaces what the others say of it.

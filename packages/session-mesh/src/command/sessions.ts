@@ -63,7 +63,7 @@ export async function lookUp(target: Target, headers: OutgoingHttpHeaders): Prom
 
 function tableOf(lookup: Lookup, fate: Fate): string[] {
   if (fate.name === undefined) return [];
-  const nowMs = lookup.background?.nowMs ?? Date.now();
+  const { nowMs } = lookup.background;
   const rows = [lookup, ...lookup.peers].map(({ node, sessions }) => {
     const copy = sessions?.find(({ name }) => name === fate.name);
     const state = stateOn(lookup, node, fate);

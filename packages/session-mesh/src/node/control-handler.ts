@@ -102,7 +102,7 @@ async function endByCookie({ inspector, records }: Mesh, query: SessionQuery): P
   const ended = new Set<SessionId>();
   for (let round = 0; round < INSTANCES_MAX; round++) {
     const found = await inspector.lookup({ ...query, isEverywhere: round === 0 }, false);
-    const replaced = found.background?.subjects.filter(({ isReplaced }) => isReplaced) ?? [];
+    const replaced = found.background.subjects.filter(({ isReplaced }) => isReplaced);
     for (const copy of [found, ...found.peers].flatMap((each) => each.sessions ?? [])) {
       const name = copy.name as SessionId;
       if (replaced.some(({ names }) => names.includes(name))) continue;

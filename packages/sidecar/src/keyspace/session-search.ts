@@ -16,7 +16,7 @@ import { dbOf, type KeyId, keyIdOf, MEMCACHED_DB, nameOf, SealedNames } from "./
 import type { Keyspace } from "./keyspace.js";
 import { userOfSession } from "./logins.js";
 import { MeshKey } from "./mesh-key.js";
-import { originOfPrefix, parseTomcatKey, prefixOf, routeIn } from "./tomcat-key-names.js";
+import { originOfPrefix, parseTomcatKey, routeIn } from "./tomcat-key-names.js";
 
 /** The defaults of common session libraries. */
 const PREFIXES = [
@@ -79,7 +79,7 @@ class KeyNaming implements Naming {
   async search(ids: readonly string[]): Promise<Search> {
     const { members } = await this.#keyspace.mesh.inspector.cluster();
     const reports = members.flatMap(({ report }) => report?.applications ?? []);
-    this.#reported = new Set(reports.map(prefixOf));
+    this.#reported = new Set(reports.flatMap(({ keyPrefix }) => keyPrefix ?? []));
     const seen: Seen = {
       prefixes: new Set(this.#reported),
       routes: new Set(["", ...reports.flatMap(({ route }) => (route ? `.${route}` : []))]),

@@ -19,11 +19,6 @@ export function parseTomcatKey(
   return prefix === undefined ? undefined : { prefix, id, route };
 }
 
-/** What stands before the ids of an application. A jar of 0.20 reports only the name. */
-export function prefixOf(application: { name: string; keyPrefix?: string }): string {
-  return application.keyPrefix ?? `${DEFAULT_PREFIX}${application.name}:`;
-}
-
 /** Undefined for a link or a mark, which is no session. The application is named as `--app` takes it. */
 export function originOfPrefix(prefix: string, isOfJar: boolean): Origin | undefined {
   const isDefault = prefix.startsWith(DEFAULT_PREFIX);

@@ -43,8 +43,8 @@ function messageOf({ message }: Vector): Message {
 
 describe("each vector", () => {
   test.each(vectors)("$name decodes to its message", (vector) => {
-    // A hello's `upgrade` is sent, and not read.
-    const message = { ...messageOf(vector), upgrade: undefined };
+    // A hello's `upgrade` and `answersRecalls` are sent, and not read.
+    const message = { ...messageOf(vector), upgrade: undefined, answersRecalls: undefined };
     expect(decodeFrame(bytesOf(vector.frame))).toEqual(message);
   });
 

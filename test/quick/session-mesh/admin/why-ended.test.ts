@@ -123,7 +123,7 @@ test("a postdated logout blames no node, and is not dated before the cluster's s
   const query = { user: undefined, cookie: "", name, isEverywhere: true };
   const lookup = await a.mesh.inspector.lookup(query, false);
   const answer = answerOf(lookup);
-  expect(answer.fates[0]?.earliestEndMs).toBe(lookup.background?.beganAtMs);
+  expect(answer.fates[0]?.earliestEndMs).toBe(lookup.background.beganAtMs);
   expect(textOf(answer, lookup).join()).toMatch(/and now\. The exact time is not stored\./);
 });
 

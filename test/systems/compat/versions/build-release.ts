@@ -78,10 +78,6 @@ export async function buildRelease(commit: string, entry = ENTRY): Promise<Relea
 
 /** Lets a simulated node run the replica of a release. */
 export function dialectOf({ core }: Pick<Release, "core">): Dialect {
-  // The simulator calls two inputs by names that 0.20 does not have.
-  const inputs = core.Replica.prototype as unknown as Record<string, unknown>;
-  inputs["onPersisted"] ??= inputs["persisted"];
-  inputs["onPersistFailed"] ??= inputs["persistFailed"];
   return {
     Replica: core.Replica,
     diff: core.diff as NonNullable<Dialect["diff"]>,

@@ -36,7 +36,7 @@ export interface History {
   readonly previous?: Release | undefined;
   /** The last deploy has failed or was rolled back, so `previous` is not the way back. */
   readonly isUndone: boolean;
-  /** Only deploys that have failed came after the one that replaced `previous`. Absent in 0.20. */
+  /** Only deploys that have failed came after the one that replaced `previous`. */
   readonly isPreviousEarlier?: boolean;
   /** 0 if `tomcat deploy` has never replaced it. */
   readonly changedAtMs: number;
@@ -78,7 +78,6 @@ export function recordAttempt(
   const isSame = now?.sha256 === before?.sha256;
   const [from, to] = [before?.name ?? "none", now?.name ?? "none"];
   const change = { from, to, isChanged: isDeployed || !isSame };
-  // The `deploy` of 0.20 reads this line.
   say(`Release: ${from} -> ${to}`);
   // A repeated deploy, a refusal and a rollback that fails leave the way back as it was.
   const hasChangedWayBack = isDeployed ? isWayBack || !isSame : hasReplaced && !isWayBack;

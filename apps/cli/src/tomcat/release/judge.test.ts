@@ -184,7 +184,7 @@ test("only the Tomcats that serve this very WAR are judged, and never against it
     row("own", { checksum: "old" }),
     row("updated", { checksum: "new" }),
     row("namesake", { checksum: "old" }),
-    row("earlier jar", { answers: undefined }),
+    row("shortened report", { answers: undefined }),
     row("starting", { checksum: "new", state: "starting" }),
     row("other application", { checksum: "new", name: "/wiki" }),
   ];

@@ -15,29 +15,26 @@ test.each([
   expect(readOutcome({ stdout, stderr: "" })).toEqual({ outcomeOf: "tomcat deploy", ...OUTCOME });
 });
 
-test("half a line tells nothing, and no sentence stands in for it", () => {
+test("half a line tells nothing", () => {
   expect(readOutcome({ stdout: `Release: 1 -> 2\n${LINE.slice(0, -3)}`, stderr: "" })).toEqual({});
 });
 
-test.each([
-  ["hiRelease: 1 -> 2\r\nSHA-256 of the WAR: ab\r\n", { to: "2", isChanged: true, sha256: "ab" }],
-  ["Release: 1 -> 1\n(SM_RELEASE_REFUSED)", { isChanged: false, error: "SM_RELEASE_REFUSED" }],
-  ["Release: 1 -> 1\n(SM_RELEASE_LEFT)", { isChanged: true }],
-])("the sentences of a host of 0.20 are read: %j", (stdout, expected) => {
-  expect(readOutcome({ stdout, stderr: "" })).toMatchObject({ from: "1", ...expected });
+test("without the line, the outcome has only the code of an error", () => {
+  const output = { stdout: "Release: 1 -> 2\n", stderr: "session-mesh: No. (SM_CLI_USAGE)\n" };
+  expect(readOutcome(output)).toEqual({ error: "SM_CLI_USAGE" });
 });
 
 test("a Tomcat is behind if it has another WAR, even under the same name", () => {
   const rows = [
     { node: "current", release: "2", checksum: "b" },
     { node: "namesake", release: "2", checksum: "a" },
-    { node: "earlier jar, current", release: "2" },
-    { node: "earlier jar", release: "1" },
+    { node: "folder, current", release: "2" },
+    { node: "folder", release: "1" },
     { node: "undeployed", release: "1", isRemoved: true },
     { node: "without it" },
   ].map((row) => ({ name: "/shop", state: "serving", ...row }) as ApplicationRow);
   expect(behindOf(rows, { name: "2", checksum: "b" }).map(({ place }) => place)).toEqual([
     "namesake",
-    "earlier jar",
+    "folder",
   ]);
 });

@@ -44,36 +44,25 @@ export const errorCodeIn = (text: string): string | undefined =>
 /** Reads a host's output. With a terminal, its errors are on stdout, and its lines end in CRLF. */
 export function readOutcome(output: { readonly stdout: string; readonly stderr: string }): Outcome {
   const line = output.stdout.split(/[\r\n]/).findLast(isOutcome);
-  // A connection can break in the middle of the line.
-  if (line?.endsWith("}")) {
-    try {
-      return JSON.parse(line.slice(line.indexOf(BEGINNING))) as Outcome;
-    } catch {
-      return {};
-    }
+  // The command may have failed before the deploy began, as at a flag that the host lacks.
+  if (line === undefined) return { error: errorCodeIn(`${output.stdout}\n${output.stderr}`) };
+  try {
+    return JSON.parse(line.slice(line.indexOf(BEGINNING))) as Outcome;
+  } catch {
+    // A connection can break in the middle of the line.
+    return {};
   }
-  return line === undefined ? readSentences(`${output.stdout}\n${output.stderr}`) : {};
-}
-
-/** A host of 0.20 prints no JSON. */
-function readSentences(text: string): Outcome {
-  const error = errorCodeIn(text);
-  const sha256 = /SHA-256 of the WAR: (\w+)/.exec(text)?.[1];
-  const [, from, to = ""] = [...text.matchAll(/Release: (.*) -> (.*)/g)].at(-1) ?? [];
-  if (from === undefined) return { error, sha256 };
-  const isChanged = sha256 !== undefined || from !== to || error === "SM_RELEASE_LEFT";
-  return { error, sha256, from, to, isChanged };
 }
 
 /** The Tomcats among the rows of one application that have another WAR than this one. */
 export function behindOf(
   rows: readonly ApplicationRow[],
-  war: { readonly name: string; readonly checksum?: string },
+  war: { readonly name: string; readonly checksum: string },
 ): Running[] {
   const deployed = rows.filter((row) => row.release && !row.isRemoved && !row.supersededBy);
-  // A jar of 0.20 reports only the release's name.
+  // A row has no checksum if its application runs from a folder, or if its report was shortened.
   const hasWar = ({ checksum, release }: ApplicationRow): boolean =>
-    checksum && war.checksum ? checksum === war.checksum : release === war.name;
+    checksum ? checksum === war.checksum : release === war.name;
   const current = new Set(deployed.filter(hasWar).map(placeOf));
   const behind = deployed.filter((row) => !current.has(placeOf(row)));
   return behind.map((row) => ({ place: placeOf(row), release: row.release! }));

@@ -138,7 +138,7 @@ export class RestorableFile {
 
   /**
    * Each line of `.last` begins with its format's number. Line 1 has `deployed` or `undone`, and the
-   * digest. The line `2 earlier` is optional, and 0.20 ignores it.
+   * digest. The line `2 earlier` is optional.
    */
   noteOutcome({ sha256, isUndone, isPreviousEarlier }: Outcome): void {
     rmSync(this.#last, { force: true });

@@ -7,7 +7,7 @@ export const ROLL_HEADER = "session-mesh-roll";
 
 /** Applications, servlets and sidecars appear as digests of their names. */
 export interface RollFacts extends Traffic, Pick<Server, "checks" | "checker" | "balancer"> {
-  /** Differs for each running Tomcat. A jar of 0.20 does not tell it. */
+  /** Differs for each running Tomcat. */
   readonly server: string | undefined;
   /** A removal has given it its own Manager back, so a restart logs its users out. */
   readonly hasOwnManager: boolean;

@@ -82,7 +82,6 @@ async function deployAndRecord(file: string, flags: DeployFlags, outcome: Outcom
     outcome.failsUsers = judge?.hasRejected === true;
     Object.assign(outcome, recordAttempt(app, layout.war, before, attempt));
   }
-  // The `deploy` of 0.20 reads this line.
   say(`SHA-256 of the WAR: ${outcome.sha256}`);
   const previous = keepPrevious(app, layout.war);
   // After a rollback, that is the release which was not wanted.

@@ -58,7 +58,7 @@ function outlineOf({ viewModel: { nodes, sessions } }: Player, found: Found | un
 
 /** A sidecar's tombstone does not name its application, so the earlier answer has to. */
 function withKeeper(found: Found, before: Found | undefined): Found {
-  if ("error" in found || !found.background || found.background.subjects[0]?.keeper) return found;
-  const subjects = before && "node" in before ? before.background?.subjects : undefined;
+  if ("error" in found || found.background.subjects[0]?.keeper) return found;
+  const subjects = before && "node" in before ? before.background.subjects : undefined;
   return subjects ? { ...found, background: { ...found.background, subjects } } : found;
 }

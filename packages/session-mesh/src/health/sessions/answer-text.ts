@@ -20,7 +20,7 @@ export function textOf(answer: Answer, lookup: Lookup): string[] {
     lines.push(`Found ${count} live sessions. The latest ${sessions.length} follow.`);
   } else if (liveCount > 0) lines.push(`Found ${counted(liveCount, "live session")}.`);
   lines.push(...fates.flatMap((fate) => writer.linesOf(fate)));
-  if (liveCount > 0 && background?.by === "cookie") {
+  if (liveCount > 0 && background.by === "cookie") {
     lines.push(
       "If the user sees no login, the session lacks it, or the browser sends another cookie. Run `session-mesh status`, and read its warnings.",
     );
@@ -45,10 +45,10 @@ export function relativeText(atMs: Millis, nowMs: Millis): string {
 }
 
 class FateText {
-  readonly #background: Background | undefined;
+  readonly #background: Background;
   readonly #isComplete: boolean;
 
-  constructor(background: Background | undefined, isComplete: boolean) {
+  constructor(background: Background, isComplete: boolean) {
     this.#background = background;
     this.#isComplete = isComplete;
   }
@@ -129,10 +129,7 @@ class FateText {
         `${WHO_ENDED} Some applications also end the old session at a login.`,
       ];
     }
-    const isOfOldNode = mark !== "deleted" && endMs === undefined;
-    const limit = isOfOldNode
-      ? "The node that knows it runs an older version, and tells neither which nor when."
-      : `${keeper === "store" ? "MeshStore stores" : "The stored data is"} the same for both${endMs ? "" : ", and has no time"}.`;
+    const limit = `${keeper === "store" ? "MeshStore stores" : "The stored data is"} the same for both${endMs ? "" : ", and has no time"}.`;
     return [
       `The ${noun} was ended by a logout or by a change of its id${this.#dated(fate)}.${earlier}`,
       `${limit} Nothing stored tells who ended it. Look in the application's log.`,
@@ -158,7 +155,7 @@ class FateText {
   }
 
   #neverIssued(): string[] {
-    const { applications, hasOwnForm } = this.#background as Background;
+    const { applications, hasOwnForm } = this.#background;
     const causes = applications
       ? "a Tomcat that is not connected to session-mesh, the cookie of another site, or an incomplete copy. An id that Tomcat made before session-mesh, or with a generator of its own, also leaves no trace after its timeout"
       : "a server that does not use session-mesh, the cookie of another site, or an incomplete copy";
@@ -171,9 +168,6 @@ class FateText {
   #unknown(fate: Fate): string[] {
     const background = this.#background;
     const none = this.#isComplete ? "No node has" : "No node that answers has";
-    if (!background) {
-      return ["No live session found.", "The node runs an older version, and cannot tell why."];
-    }
     if (background.by === "name") return [`${none} this session.`];
     if (background.by === "user") {
       return [
@@ -213,12 +207,12 @@ class FateText {
   }
 
   #searched(): string {
-    const applications = this.#background?.applications;
+    const applications = this.#background.applications;
     return applications ? ` in ${applications.join(", ")}` : "";
   }
 
   #at(atMs: Millis): string {
-    return `${timeText(atMs)} (${relativeText(atMs, this.#background?.nowMs ?? Date.now())})`;
+    return `${timeText(atMs)} (${relativeText(atMs, this.#background.nowMs)})`;
   }
 }
 

@@ -58,7 +58,7 @@ export function answerOf(lookup: Lookup): Answer {
   const silent = peers.filter(({ sessions }) => !sessions).map(({ node }) => node);
   const isComplete = silent.length === 0;
   const copies = locatedCopies(lookup);
-  const described = background?.subjects ?? [];
+  const described = background.subjects;
   const others = [...new Set(copies.map(({ name }) => name))]
     .filter((name) => !described.some(({ names }) => names.includes(name)))
     .map((name): Subject => ({ names: [name] }));
@@ -68,7 +68,7 @@ export function answerOf(lookup: Lookup): Answer {
     const reason = isComplete ? whyMissing(subject, background) : "unknown";
     return { ...subject, reason, liveOn: [] };
   });
-  const isForeign = isComplete && background?.by === "cookie" && !background.mayBeUnsigned;
+  const isForeign = isComplete && background.by === "cookie" && !background.mayBeUnsigned;
   const [first = { reason: isForeign ? "never-issued" : "unknown", liveOn: [] }, ...rest] = [
     ...found.filter(({ reason }) => reason === "live"),
     ...found.filter(({ reason }) => reason !== "live"),
@@ -87,24 +87,16 @@ export function stateOn(lookup: Lookup, node: string, { name, keeper, isReplaced
   return copy.status === "destroyed" ? whyDestroyed(copy, keeper).replace("-", " ") : copy.status;
 }
 
-/** A node of 0.20 overlooks a key's exact end, so an equal copy with details replaces its own. */
 function locatedCopies(lookup: Lookup): Located[] {
-  const all = [lookup, ...lookup.peers].flatMap(({ node, sessions = [] }) =>
+  return [lookup, ...lookup.peers].flatMap(({ node, sessions = [] }) =>
     sessions.map((copy) => ({ ...copy, node })),
   );
-  return all.map((copy) => {
-    const { name, digest, node, usedMs } = copy;
-    if (usedMs || !digest) return copy;
-    const isEqual = (other: Located): boolean =>
-      other.name === name && other.digest?.a === digest.a && other.digest.b === digest.b;
-    return { ...(all.find((other) => other.usedMs && isEqual(other)) ?? copy), node };
-  });
 }
 
 function fateOfCopies(
   copies: readonly Located[],
   subject: Omit<Subject, "names">,
-  background: Background | undefined,
+  background: Background,
 ): Fate {
   // A tombstone is final, so it outranks every copy of that name (P3).
   const tombstones = copies.filter(({ status }) => status === "destroyed");
@@ -127,7 +119,7 @@ function fateOfCopies(
   const first = tombstones.reduce((a, b) => (dateOf(b) < dateOf(a) ? b : a));
   const fate = { reason: whyDestroyed(first, subject.keeper), name: first.name, liveOn };
   const dateMs = dateOf(first);
-  if (!background || dateMs === Infinity) return fate;
+  if (dateMs === Infinity) return fate;
   const { nowMs, postdatedMs, beganAtMs } = background;
   if (first.replacedAtMs || dateMs <= nowMs + SKEW_MS) return { ...fate, endMs: dateMs };
   const bornMs = subject.mayBeOlder ? 0 : (subject.issuedAtMs ?? 0);
@@ -149,9 +141,9 @@ function whyDestroyed({ replacedAtMs, datedMs }: SessionCopy, keeper: Keeper | u
 
 function whyMissing(
   { issuedAtMs, mayBeOlder }: Omit<Subject, "names">,
-  background: Background | undefined,
+  background: Background,
 ): Reason {
-  if (issuedAtMs === undefined || !background) return "unknown";
+  if (issuedAtMs === undefined) return "unknown";
   const { nowMs, expiredKeptMs, logoutsRememberedMs, applications } = background;
   // Without an application's name, a sidecar cannot find the tombstones of its sessions.
   if (applications?.length === 0) return "unknown";

@@ -161,7 +161,10 @@ export class SessionFinder {
     return [...this.#parts.clients.values()].map((it) => it.lapsedAtMs?.(value)).find(Boolean);
   }
 
-  async #gather(names: SessionId[], { isEverywhere, withValues }: Options): Promise<Lookup> {
+  async #gather(
+    names: SessionId[],
+    { isEverywhere, withValues }: Options,
+  ): Promise<Omit<Lookup, "background">> {
     const { mesh } = this.#parts;
     const sessions = this.copiesOf(names, withValues);
     const own = { node: mesh.node, count: sessions.length, sessions };

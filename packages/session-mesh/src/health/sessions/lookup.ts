@@ -1,4 +1,4 @@
-/** The evidence that `/lookup` gathers. A node of 0.20 sends none of the optional details. */
+/** The evidence that `/lookup` gathers. */
 import type { Bytes, JsonObject, Millis, SessionDescription } from "@session-mesh/core";
 
 /** How many cookies of one header are tried. Up to 28 of them are version cookies. */
@@ -78,5 +78,5 @@ export interface Lookup {
     readonly node: string;
     readonly sessions?: readonly SessionCopy[] | undefined;
   }[];
-  readonly background?: Background;
+  readonly background: Background;
 }

@@ -78,7 +78,7 @@ export interface Application extends Traffic {
    */
   readonly balancer?: "alone" | "backed" | "unused" | undefined;
   readonly checker?: (typeof CHECKERS)[number] | undefined;
-  /** The CRC-32 of its WAR. A jar of 0.20 reports neither this nor `answers`. */
+  /** The CRC-32 of its WAR, if it runs from one. */
   readonly checksum?: string | undefined;
   readonly answers?: Answers | undefined;
   /** Absent if its Tomcat has not reported them. */
@@ -96,7 +96,7 @@ export interface Application extends Traffic {
    * it cannot, but that no session there has had an attribute, which could hold a login.
    */
   readonly logins?: "known" | "unknown" | "unseen";
-  /** These two lead from a session's id to its key. A jar of 0.20 does not report them. */
+  /** These two lead from a session's id to its key. */
   readonly keyPrefix?: string;
   readonly route?: string;
   /** It is gone because it was undeployed. */

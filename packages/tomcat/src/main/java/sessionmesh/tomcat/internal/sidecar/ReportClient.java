@@ -122,20 +122,10 @@ public final class ReportClient implements AutoCloseable {
         words, "MESH.NAMESAKE", keyPrefix, String.valueOf(catalinaBase), displayName);
     words.addAll(files);
     try {
-      if (!knows("MESH.NAMESAKE")) return Optional.empty();
       return Optional.of(new Comparison(Replies.array(pool.call(bytesOf(words)), 3)));
     } catch (MeshUnavailableException error) {
       return Optional.empty();
     }
-  }
-
-  /**
-   * Ask this before you send a command that 0.20 lacks. A sidecar reports an unknown command as a
-   * problem, which would stop a rollback.
-   */
-  private boolean knows(String command) {
-    Object info = pool.call(bytesOf(Arrays.asList("COMMAND", "INFO", command)));
-    return Replies.array(info, 1)[0] != null;
   }
 
   private static List<byte[]> bytesOf(List<?> words) {
