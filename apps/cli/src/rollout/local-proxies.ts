@@ -14,9 +14,9 @@ import { Stop, warnFrom } from "./progress.js";
 import { NOT_RUNNING, proxyScript, REQUESTS_SECONDS, STOPPED } from "./proxy-script.js";
 import type { Finding } from "./roll-checks.js";
 import type { Site } from "./site-file.js";
-import type { TurnRules } from "./site-watch.js";
+import type { LoopRules } from "./site-watch.js";
 import { causeOf, quoted } from "./ssh.js";
-import { situationAt, type Survey } from "./survey.js";
+import { situationAt, type SiteProbe } from "./site-probe.js";
 import { requestLine } from "./tomcat-probe.js";
 import { type HostState, ROUTE } from "./web-probe.js";
 
@@ -27,15 +27,15 @@ const PROXIES = "apache2|httpd.*|nginx|openresty|haproxy|caddy|lighttpd|varnishd
 const SOCKETS_MAX = 4_000;
 
 export class LocalProxies {
-  readonly #survey: Survey;
+  readonly #probe: SiteProbe;
   readonly #site: Site;
-  readonly #rules: TurnRules;
+  readonly #rules: LoopRules;
   readonly #examined = new Set<Host>();
   #hasChecks = false;
   #hasSeenUsers = false;
 
-  constructor(survey: Survey, site: Site, rules: TurnRules) {
-    [this.#survey, this.#site, this.#rules] = [survey, site, rules];
+  constructor(probe: SiteProbe, site: Site, rules: LoopRules) {
+    [this.#probe, this.#site, this.#rules] = [probe, site, rules];
   }
 
   /** Whether health checks have reached any host during this command. */
@@ -85,7 +85,7 @@ export class LocalProxies {
     step(`stopping ${unit}`);
     const { wait: seconds = WAIT_SECONDS } = this.#site;
     const { reboots = false } = this.#rules;
-    const serves = this.#testOf(this.#survey.tomcatOn(host.name));
+    const serves = this.#testOf(this.#probe.tomcatOn(host.name));
     const script = await host.converse(asRoot(proxyScript({ unit, serves, seconds, reboots })));
     script.keepBeating();
     const longestMs = (REQUESTS_SECONDS + seconds + START_SECONDS) * 1_000;
@@ -114,7 +114,7 @@ export class LocalProxies {
   /** A plain Tomcat answers 404. An AJP port is open only while its Tomcat serves. */
   #testOf(tomcat: HostTomcat | undefined): string {
     if (!tomcat) return "true";
-    const { route = ROUTE, site } = this.#survey.question;
+    const { route = ROUTE, site } = this.#probe.question;
     const [connector] = tomcat.http;
     if (connector)
       return `${requestLine(connector, route, site)} | head -n 1 | grep -E '^HTTP/[0-9.]+ [1-4]'`;
@@ -134,7 +134,7 @@ export class LocalProxies {
 
   /** A jar of 0.21 does not tell where its users come from, but the host's connections do. */
   async #usersByConnections(host: Host): Promise<"local" | "remote" | undefined> {
-    const ports = this.#survey.tomcatOn(host.name)?.ports;
+    const ports = this.#probe.tomcatOn(host.name)?.ports;
     if (!ports) return undefined;
     const tables = "/proc/net/tcp /proc/net/tcp6";
     const { reply = "" } = await host.ask(
@@ -148,7 +148,7 @@ export class LocalProxies {
     const isRemote = ({ address, port, peer }: (typeof sockets)[number]): boolean =>
       ports.includes(port) && peer !== address && !peer.startsWith("127.");
     if (sockets.some(isRemote)) return "remote";
-    const webPorts = [80, 443, this.#survey.question.port].filter((each) => !ports.includes(each));
+    const webPorts = [80, 443, this.#probe.question.port].filter((each) => !ports.includes(each));
     const hasProxy = /^has-proxy$/m.test(reply) || sockets.some((it) => webPorts.includes(it.port));
     return hasProxy ? "local" : undefined;
   }

@@ -1,6 +1,6 @@
 /**
  * Checks all hosts before a deploy changes the first. It refuses only what a later
- * host is known to refuse. Each host still decides for itself at its turn.
+ * host is known to refuse. Each host still decides for itself when the loop reaches it.
  */
 import { lookup } from "node:dns/promises";
 import { askCluster, type ClusterReport, findLocalNodes, placeOf } from "session-mesh/internal";
@@ -12,7 +12,7 @@ import { addressOf } from "./ssh.js";
 import type { Host } from "./host.js";
 import { Stop } from "./progress.js";
 import type { Site } from "./site-file.js";
-import { situationAt, Survey, twinsIn } from "./survey.js";
+import { situationAt, SiteProbe, twinsIn } from "./site-probe.js";
 
 /** A site before a deploy. */
 interface View {
@@ -35,10 +35,10 @@ export async function requireWholeSite(
 ): Promise<readonly string[]> {
   if (hosts.length === 1) return [];
   const names = hosts.map(({ name }) => name);
-  const survey = surveyForDeploy(hosts, site, app);
+  const probe = probeForDeploy(hosts, site, app);
   let view!: View;
   const look = async (): Promise<Situation> => {
-    view = await viewOf(names, app, survey);
+    view = await viewOf(names, app, probe);
     const { situation, off } = view;
     // If the first host fails, nothing has changed yet.
     const later = off.filter((host) => host !== names[0]);
@@ -59,15 +59,15 @@ export async function requireWholeSite(
 const isBalancers = ({ kind }: Obstacle): boolean => kind === "maintenance" || kind === "drained";
 
 /** The account of a deploy may have sudo for nothing else, and a deploy in place stops no proxy. */
-export function surveyForDeploy(hosts: readonly Host[], site: Site, app: string): Survey {
+export function probeForDeploy(hosts: readonly Host[], site: Site, app: string): SiteProbe {
   const { page: _page, proxy: _proxy, ...others } = site;
-  return new Survey(hosts, { ...others, app, sudo: false });
+  return new SiteProbe(hosts, { ...others, app, sudo: false });
 }
 
-async function viewOf(hosts: readonly string[], app: string, survey: Survey): Promise<View> {
+async function viewOf(hosts: readonly string[], app: string, probe: SiteProbe): Promise<View> {
   const known = await viewOfSidecar(hosts, app);
   if (known?.isComplete) return known;
-  const view = await viewOfTomcats(hosts, survey);
+  const view = await viewOfTomcats(hosts, probe);
   return { ...view, silent: view.silent.filter((host) => known?.silent.includes(host) ?? true) };
 }
 
@@ -115,8 +115,8 @@ async function nodeOf(host: string, { members }: ClusterReport): Promise<string 
 }
 
 /** A host that does not answer may only be behind a firewall, so silence alone proves nothing. */
-async function viewOfTomcats(hosts: readonly string[], survey: Survey): Promise<View> {
-  const states = await survey.askAll();
+async function viewOfTomcats(hosts: readonly string[], probe: SiteProbe): Promise<View> {
+  const states = await probe.askAll();
   // One server answers for several hosts, so the answers say nothing about any of them.
   if (twinsIn(states))
     return {

@@ -6,7 +6,7 @@ const IF_FAILED = "Run session-mesh status to see which, and read Tomcat's log t
 /** What the roll knew when it ran the command on a host. */
 export interface Before {
   readonly own: HostState;
-  /** The hosts whose turn is still to come. */
+  /** The hosts that the loop has yet to reach. */
   readonly ahead: readonly HostState[];
   /** The servlets that had failed on any host before the command ran there. */
   readonly hadFailed: ReadonlySet<string>;

@@ -8,7 +8,7 @@ import { isAtTerminal, Stop, warn } from "./progress.js";
 import { type Before, type Finding, findingsAfter, isDownByFailure } from "./roll-checks.js";
 import { isStarting, whatBroke } from "./roll-checks.js";
 import type { Site } from "./site-file.js";
-import { situationAt, type Survey } from "./survey.js";
+import { situationAt, type SiteProbe } from "./site-probe.js";
 import { type HostState, namesApplication } from "./web-probe.js";
 
 const COUNTDOWN_SECONDS = 20;
@@ -16,7 +16,7 @@ const COUNTDOWN_SECONDS = 20;
 /** Tomcat may try a repaired application again because of a file that the jar does not watch. */
 const FAILED_TRIES_MAX = 15;
 
-export interface TurnRules {
+export interface LoopRules {
   /**
    * - `roll`: the user's own command, which may be a repair, and so has `--force`.
    * - `restart`: one of our steps, which stops at every finding.
@@ -31,7 +31,7 @@ export interface TurnRules {
   readonly plain?: ReadonlySet<string>;
   /** The load balancer makes a host's users wait for it. */
   readonly holdsRequests?: boolean;
-  /** A host that did not serve before its turn need not serve after it. */
+  /** A host that did not serve before the work on it need not serve after it. */
   readonly mayStayDown?: boolean;
 }
 
@@ -46,24 +46,24 @@ export async function retry(isDone: () => Promise<boolean>, seconds?: number): P
 }
 
 export class SiteWatch {
-  readonly #survey: Survey;
+  readonly #probe: SiteProbe;
   readonly #site: Site;
-  readonly #rules: TurnRules;
-  /** What was known before the turn of each host that has had it. */
+  readonly #rules: LoopRules;
+  /** What was known before the work on each host that the loop has reached. */
   readonly #finished = new Map<string, Before>();
   readonly #hadFailed = new Set<string>();
   readonly #warned = new Set<string>();
   #hasCountedDown = false;
 
-  constructor(survey: Survey, site: Site, rules: TurnRules) {
-    [this.#survey, this.#site, this.#rules] = [survey, site, rules];
+  constructor(probe: SiteProbe, site: Site, rules: LoopRules) {
+    [this.#probe, this.#site, this.#rules] = [probe, site, rules];
   }
 
   get hasWarned(): boolean {
     return this.#warned.size > 0;
   }
 
-  /** Stops unless the host may be taken out now. `later` are the hosts whose turn is still to come. */
+  /** Stops unless the host may be taken out now. `later` are the hosts that the loop has yet to reach. */
   async requireClearance(host: string, later: readonly string[]): Promise<HostState[]> {
     let states: HostState[] = [];
     const { isForced = false, holdsRequests = false } = this.#rules;
@@ -114,14 +114,14 @@ export class SiteWatch {
       own: states.find((each) => each.host === host)!,
       ahead: states.filter((each) => later.includes(each.host)),
       hadFailed: this.#hadFailed,
-      namesApplication: namesApplication(this.#survey.question),
+      namesApplication: namesApplication(this.#probe.question),
     };
     this.#finished.set(host, before);
     if (this.#rules.mayStayDown && before.own.verdict !== "serves") return before.own;
     let now!: HostState;
     let failedTries = 0;
     const isSettled = async (): Promise<boolean> => {
-      now = this.#judged(await this.#survey.ask(host));
+      now = this.#judged(await this.#probe.ask(host));
       if (now.verdict === "serves") return !isStarting(before, now);
       failedTries = isDownByFailure(before, now) ? failedTries + 1 : 0;
       return failedTries >= FAILED_TRIES_MAX;
@@ -138,7 +138,7 @@ export class SiteWatch {
       await this.awaitReturn(host, ahead, states);
   }
 
-  /** Stops if something has failed on a host since its turn. */
+  /** Stops if something has failed on a host since the work on it. */
   requireUnbroken(now: HostState): void {
     const broken = whatBroke(this.#finished.get(now.host)!, now);
     if (broken) throw new Stop(broken);
@@ -171,7 +171,7 @@ export class SiteWatch {
   }
 
   async #askAll(): Promise<HostState[]> {
-    const states = (await this.#survey.askAll()).map((state) => this.#judged(state));
+    const states = (await this.#probe.askAll()).map((state) => this.#judged(state));
     for (const state of states) {
       if (state.verdict === "unclear") throw new Stop(`${state.seen}. ${state.remedy}`);
       if (this.#finished.has(state.host)) this.requireUnbroken(state);

@@ -5,10 +5,10 @@ import { Host } from "../rollout/host.js";
 import { reportingEnd, Stop, warn, warnFrom } from "../rollout/progress.js";
 import type { Site } from "../rollout/site-file.js";
 import { type SiteLock, withSiteLock } from "../rollout/site-lock.js";
-import type { TurnRules } from "../rollout/site-watch.js";
+import type { LoopRules } from "../rollout/site-watch.js";
 import type { Result } from "../rollout/ssh.js";
-import { Survey } from "../rollout/survey.js";
-import { Turns } from "../rollout/turns.js";
+import { SiteProbe } from "../rollout/site-probe.js";
+import { HostLoop } from "../rollout/host-loop.js";
 import type { HostState } from "../rollout/web-probe.js";
 import { ownPackage, type Package } from "./own-package.js";
 import { AWAIT_EARLIER_STEP, HostProblem, reasonOf, RemoteStep } from "./remote-step.js";
@@ -57,8 +57,8 @@ export function withHosts(
 export class Hosts {
   readonly own: Package;
   readonly #hosts: ReadonlyMap<string, Host>;
-  /** A survey remembers where each Tomcat listens. */
-  readonly #surveys = new Map<string, Survey>();
+  /** A probe remembers where each Tomcat listens. */
+  readonly #probes = new Map<string, SiteProbe>();
   #names: readonly string[];
   #staged: readonly string[] = [];
   readonly #problems: { readonly host: string | undefined; readonly text: string }[] = [];
@@ -96,14 +96,14 @@ export class Hosts {
   }
 
   /** Asks each host that can still be checked whether it serves. */
-  survey(site: Site): Promise<HostState[]> {
-    return this.#surveyFor(site).askAll();
+  askAll(site: Site): Promise<HostState[]> {
+    return this.#probeFor(site).askAll();
   }
 
   /** The loop for a step that restarts Tomcat. */
-  turns(site: Site, rules: Omit<TurnRules, "work"> = {}): Turns {
-    const locked = { hosts: this.usable, lock: this.#lock!, survey: this.#surveyFor(site) };
-    return new Turns(locked, site, { ...rules, work: "restart" });
+  loop(site: Site, rules: Omit<LoopRules, "work"> = {}): HostLoop {
+    const locked = { hosts: this.usable, lock: this.#lock!, probe: this.#probeFor(site) };
+    return new HostLoop(locked, site, { ...rules, work: "restart" });
   }
 
   /** Runs nothing on the hosts, so it triggers no forced command. ssh may ask questions. */
@@ -217,11 +217,11 @@ export class Hosts {
   }
 
   /** These commands have sudo wherever the account is not root. */
-  #surveyFor(site: Site): Survey {
+  #probeFor(site: Site): SiteProbe {
     const key = JSON.stringify([site, this.#names]);
-    if (!this.#surveys.has(key))
-      this.#surveys.set(key, new Survey(this.usable, { ...site, sudo: true }));
-    return this.#surveys.get(key)!;
+    if (!this.#probes.has(key))
+      this.#probes.set(key, new SiteProbe(this.usable, { ...site, sudo: true }));
+    return this.#probes.get(key)!;
   }
 
   #refuseLogin(host: string, reason: string): void {

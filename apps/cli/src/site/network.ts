@@ -4,7 +4,7 @@ import type { Hosts } from "./hosts.js";
 import { RemoteStep } from "./remote-step.js";
 import { clockProblems } from "./setup-checks.js";
 import type { Machine } from "./steps/machine-facts.js";
-import type { Dialled, Listening, Target } from "./steps/stand-in.js";
+import type { Dialled, Listening, Target } from "./steps/port-probe.js";
 
 const PRIVATE = /^(10\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.|f[cd])/;
 

@@ -91,7 +91,7 @@ function restartPlain(
   const plain = new Set(site.hosts.filter((host) => !facts.get(host)!.isConnected));
   const due = site.hosts.filter((host) => facts.get(host)!.whyRestart);
   // The health checks have ended on purpose, so their absence must not count as maintenance.
-  const turns = hosts.turns(site, { plain, mayStayDown: true, holdsRequests: true });
+  const loop = hosts.loop(site, { plain, mayStayDown: true, holdsRequests: true });
   const restart = async ({ name }: Host): Promise<void> => {
     await hosts.change(name, "disconnectByRestart", { discardSessions, wait: site.wait });
     plain.add(name);
@@ -100,7 +100,7 @@ function restartPlain(
   const pause = async ({ name }: Host): Promise<void> => {
     if (name !== due[0]) await sleep((site.pause ?? PAUSE_SECONDS) * 1_000);
   };
-  return turns.run(due, restart, pause);
+  return loop.run(due, restart, pause);
 }
 
 function sayUnfinished(left: number, seconds: number): void {
@@ -123,7 +123,7 @@ async function awaitNoChecks(hosts: Hosts, site: Site): Promise<void> {
   const beganAtMs = performance.now();
   for (let shown = ""; ; await sleep(POLL_MS)) {
     const waitedMs = performance.now() - beganAtMs;
-    const states = (await hosts.survey(site)).filter(({ hasFacts }) => hasFacts);
+    const states = (await hosts.askAll(site)).filter(({ hasFacts }) => hasFacts);
     const checked = states.filter(({ main }) => hasChecks(main)).map(({ host }) => host);
     const isUnsure = waitedMs < FIRST_CHECKS_MS && states.some(({ main }) => !main.checks);
     if (checked.length === 0 && !isUnsure) return;

@@ -26,7 +26,7 @@ export async function sayDeploys(
   routes: Routes,
   isHeld: boolean,
 ): Promise<boolean> {
-  const states = await hosts.survey(plan.site);
+  const states = await hosts.askAll(plan.site);
   const unchecked = states.filter(({ main }) => !hasChecks(main)).map(({ host }) => host);
   if (unchecked.length === 0) say(WITH_CHECKS);
   else if (unchecked.length < states.length)

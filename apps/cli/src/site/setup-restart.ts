@@ -38,9 +38,9 @@ export async function prepareRestarts(
   const isHeld = await settleHold(hosts, due, flags);
 
   const plain = new Set(due.map(({ name }) => name));
-  const turns = hosts.turns({ ...site, proxy }, { plain, holdsRequests: isHeld });
+  const loop = hosts.loop({ ...site, proxy }, { plain, holdsRequests: isHeld });
   const run = () =>
-    turns.run([...plain], async ({ name }) => {
+    loop.run([...plain], async ({ name }) => {
       await hosts.change(name, "connectByRestart", {
         base: due.find((each) => each.name === name)!.tomcat.base,
         machines: all.length,

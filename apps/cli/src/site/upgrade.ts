@@ -25,7 +25,7 @@ export function upgradeSite(flags: Given<"upgrade">): Promise<void> {
     }
     hosts.requireNoProblem();
 
-    const down = (await hosts.survey(site))
+    const down = (await hosts.askAll(site))
       .filter((it) => it.verdict !== "serves")
       .map((it) => it.host);
     // A host that is down has no users. An older package takes this command from its own machine.
@@ -34,9 +34,9 @@ export function upgradeSite(flags: Given<"upgrade">): Promise<void> {
     const names = site.hosts
       .filter((it) => !facts.get(it)!.isCurrent)
       .sort((a, b) => rank(a) - rank(b));
-    const turns = hosts.turns(site, { override: "name one host at a time with --hosts" });
-    await turns.watch.requireNoSpread(names);
-    await turns.check(names);
+    const loop = hosts.loop(site, { override: "name one host at a time with --hosts" });
+    await loop.watch.requireNoSpread(names);
+    await loop.check(names);
     say(`No problem found. The package has version ${version}.`);
     for (const host of site.hosts) {
       const step = `has ${facts.get(host)!.versions[0]}, and will restart Tomcat with this package`;
@@ -53,7 +53,7 @@ export function upgradeSite(flags: Given<"upgrade">): Promise<void> {
       return facts.get(name);
     };
     const awaitLock = ({ name }: Host) => hosts.ask(name, "awaitPackageLock", "next");
-    await turns.run(names, upgrade, awaitLock);
+    await loop.run(names, upgrade, awaitLock);
     say(`Done. All hosts have ${version}.`);
   });
 }

@@ -11,7 +11,7 @@ import { inspect } from "./inspect.js";
 import { describe } from "./machine-facts.js";
 import { awaitPackageLock, installPackage } from "./package.js";
 import { recover } from "./recovery.js";
-import { standIn } from "./stand-in.js";
+import { probePorts } from "./port-probe.js";
 import { inspectUpgrade, upgrade } from "./upgrade-host.js";
 
 /** The steps that answer with one value. */
@@ -69,7 +69,7 @@ export async function runStep(name: string): Promise<void> {
     const plan = await read<never>();
     if (plan === undefined) return;
     tell({ begun: true });
-    if (name === "listen") await standIn(plan, answer, read);
+    if (name === "listen") await probePorts(plan, answer, read);
     else answer(await STEPS[name as keyof Steps](plan));
   } catch (error) {
     tell({ error: (error as Error).message });

@@ -119,7 +119,7 @@ function obstaclesIn(situation: Situation): Obstacle[] {
     if (server.state !== "serving") continue;
     const rest = all.filter((each) => each !== server);
     const obstacle = whyNoSubstitute(server, rest, situation);
-    // The command may repair a server before a later one's turn, but it does not steer the balancer.
+    // The command may repair a server before it reaches a later one, but it does not steer the balancer.
     const isBalancers = obstacle?.kind === "maintenance" || obstacle?.kind === "drained";
     if (obstacle && (server === here || isBalancers)) obstacles.push(obstacle);
     const doubt =

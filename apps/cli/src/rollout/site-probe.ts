@@ -36,7 +36,7 @@ interface Look {
   readonly web: HostState | undefined;
 }
 
-export class Survey {
+export class SiteProbe {
   readonly question: Question;
   readonly #site: Site;
   readonly #probes: ReadonlyMap<string, TomcatProbe>;
@@ -140,7 +140,7 @@ export function twinsIn(states: readonly HostState[]): [HostState, HostState] | 
   return undefined;
 }
 
-/** The site as `clearanceOf` judges it, before the turn of `host`. Stops unless each host is a server. */
+/** The site as `clearanceOf` judges it, before the work on `host`. Stops unless each host is a server. */
 export function situationAt(
   host: string,
   states: readonly HostState[],

@@ -1,4 +1,4 @@
-/** Stands in for the sidecar, so that the firewall is tested before anything is installed. */
+/** Listens on the sidecar's port, so that the firewall is tested before anything is installed. */
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { setupError } from "../../host/setup-error.js";
@@ -27,7 +27,7 @@ export interface Dialled extends Target {
 }
 
 /** Listens under the name `host`, dials the targets that it is sent, and listens until the end. */
-export async function standIn(
+export async function probePorts(
   host: string,
   answer: (value: Listening | Dialled[]) => void,
   read: <Value>() => Promise<Value | undefined>,

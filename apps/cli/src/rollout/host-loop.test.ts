@@ -1,10 +1,10 @@
-/** The loop, with the real survey and fake hosts. Pauses take no time. */
+/** The loop, with the real probe and fake hosts. Pauses take no time. */
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { FakeHost } from "./fake-hosts.suite.js";
 import type { Site } from "./site-file.js";
-import type { TurnRules } from "./site-watch.js";
-import { Survey } from "./survey.js";
-import { Turns } from "./turns.js";
+import type { LoopRules } from "./site-watch.js";
+import { SiteProbe } from "./site-probe.js";
+import { HostLoop } from "./host-loop.js";
 
 const world = vi.hoisted(() => ({
   log: [] as string[],
@@ -41,20 +41,20 @@ const LOCAL = `${IDLE} usersFrom=local`;
 const REMOTE = `${IDLE} usersFrom=remote`;
 const OLD_JAR = "serving=1";
 
-function openSite(facts: string[], settings: Partial<Site> = {}, rules: Partial<TurnRules> = {}) {
+function openSite(facts: string[], settings: Partial<Site> = {}, rules: Partial<LoopRules> = {}) {
   const fakes = facts.map((each, at) => new FakeHost("abc"[at]!, each, world.log));
   const hosts = fakes.map(({ asHost }) => asHost);
   const site = { hosts: hosts.map(({ name }) => name), app: "/shop", ...settings };
   const lock = { renew: async () => void world.log.push("lock") };
-  const survey = new Survey(hosts, site);
-  const turns = new Turns({ hosts, lock, survey }, site, { work: "roll", ...rules });
+  const probe = new SiteProbe(hosts, site);
+  const loop = new HostLoop({ hosts, lock, probe }, site, { work: "roll", ...rules });
   /** Returns what has happened, and then why it has stopped. */
   async function run(work: (host: FakeHost) => "skipped" | void = () => {}): Promise<string> {
     const act = async ({ name }: { name: string }) => {
       world.log.push(`act ${name}`);
       return work(fakes.find((each) => each.name === name)!);
     };
-    await turns
+    await loop
       .run(site.hosts, act)
       .catch((error: Error) => world.log.push(`stop: ${error.message}`));
     return world.log.join(", ");
@@ -64,14 +64,14 @@ function openSite(facts: string[], settings: Partial<Site> = {}, rules: Partial<
 
 const both = (pause: number): string => `lock, act a, pause ${pause}, lock, act b, pause ${pause}`;
 
-test("each turn renews the lock, acts, waits until the host serves, and pauses", async () => {
+test("for each host, the loop renews the lock, acts, waits until the host serves, and pauses", async () => {
   const { run, a } = openSite([CHECKED, CHECKED]);
   world.onPoll = (count) => void (a.tomcat = count < 5 ? "503 starting=1" : `200 ${CHECKED}`);
   expect(await run((host) => void (host === a && (a.tomcat = undefined)))).toBe(both(6));
   expect(world.polls).toBe(5);
 });
 
-test("no host has its turn while the other one is down", async () => {
+test("no host is taken out while the other one is down", async () => {
   const { run, b } = openSite([CHECKED, CHECKED]);
   b.tomcat = undefined;
   expect(await run()).toMatch(/^lock, stop: only a serves/);
@@ -84,7 +84,7 @@ test("the second host is left alone if the first does not return", async () => {
   );
 });
 
-test("a restart stops if an application has failed on a host after its turn", async () => {
+test("a restart stops if an application has failed on a finished host", async () => {
   const { run, a, b } = openSite([CHECKED, CHECKED, CHECKED], {}, { work: "restart" });
   expect(await run((host) => void (host === b && (a.tomcat = "200 failed=1")))).toMatch(
     /act b, pause 6, lock, stop: an application that served on a has failed/,

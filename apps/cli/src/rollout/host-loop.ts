@@ -7,8 +7,8 @@ import { LocalProxies } from "./local-proxies.js";
 import { stepsAt } from "./progress.js";
 import type { Site } from "./site-file.js";
 import type { SiteLock } from "./site-lock.js";
-import { retry, SiteWatch, type TurnRules } from "./site-watch.js";
-import type { Survey } from "./survey.js";
+import { retry, SiteWatch, type LoopRules } from "./site-watch.js";
+import type { SiteProbe } from "./site-probe.js";
 import type { HostState } from "./web-probe.js";
 
 /**
@@ -31,34 +31,34 @@ type Act = (
 export interface LockedHosts {
   readonly hosts: readonly Host[];
   readonly lock: Pick<SiteLock, "renew">;
-  readonly survey: Survey;
+  readonly probe: SiteProbe;
 }
 
-export class Turns {
+export class HostLoop {
   readonly watch: SiteWatch;
   readonly #hosts: readonly Host[];
   readonly #lock: LockedHosts["lock"];
-  readonly #survey: Survey;
+  readonly #probe: SiteProbe;
   readonly #site: Site;
-  readonly #rules: TurnRules;
+  readonly #rules: LoopRules;
   readonly #proxies: LocalProxies;
   /** Those of all looks, because a restarted Tomcat has forgotten its health checks. */
   readonly #intervalsMs: (Millis | undefined)[] = [];
 
-  constructor({ hosts, lock, survey }: LockedHosts, site: Site, rules: TurnRules) {
-    [this.#hosts, this.#lock, this.#survey] = [hosts, lock, survey];
+  constructor({ hosts, lock, probe }: LockedHosts, site: Site, rules: LoopRules) {
+    [this.#hosts, this.#lock, this.#probe] = [hosts, lock, probe];
     [this.#site, this.#rules] = [site, rules];
-    this.watch = new SiteWatch(survey, site, rules);
-    this.#proxies = new LocalProxies(survey, site, rules);
+    this.watch = new SiteWatch(probe, site, rules);
+    this.#proxies = new LocalProxies(probe, site, rules);
   }
 
-  /** Stops unless the first of these hosts may have its turn now. Returns what all hosts answer. */
+  /** Stops unless the first of these hosts may be taken out now. Returns what all hosts answer. */
   async check(names: readonly string[]): Promise<HostState[]> {
     const [first, ...later] = names;
     if (first === undefined || this.#rules.work === "deploy") return [];
     const states = this.#judgesSite()
       ? await this.watch.requireClearance(first, later)
-      : await this.#survey.askAll();
+      : await this.#probe.askAll();
     const leaving = !this.#rules.plain && states.find(({ all }) => all.hasOwnManager);
     if (leaving) this.watch.report({ weight: "risk", id: "removal", text: removalText(leaving) });
     const finding = await this.#proxies.check(this.#named(names), states);
@@ -95,7 +95,7 @@ export class Turns {
       if (!this.#rules.holdsRequests) await this.#pause(host, step);
       // An application may have failed during the pause. The next check covers the other hosts.
       if (later.length === 0 && now && now.hasFacts)
-        this.watch.requireUnbroken(await this.#survey.ask(host.name));
+        this.watch.requireUnbroken(await this.#probe.ask(host.name));
     }
   }
 
@@ -118,7 +118,7 @@ export class Turns {
     await sleep(seconds * 1_000);
     if (!isAvoided) return;
     const isUsed = async (): Promise<boolean> => {
-      const { usersFrom, idleMs = Infinity } = (await this.#survey.ask(host.name)).main;
+      const { usersFrom, idleMs = Infinity } = (await this.#probe.ask(host.name)).main;
       return usersFrom !== undefined && idleMs < AVOIDED_SECONDS_MIN * 1_000;
     };
     if (await isUsed()) return;
