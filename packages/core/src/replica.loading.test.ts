@@ -19,7 +19,7 @@ function restarted(): TestNode {
   return new TestNode("a", { durability: "disk" }, records);
 }
 
-describe("P10: a stored session that has not had its turn", () => {
+describe("P10: a stored session that is not loaded yet", () => {
   test("is read for a request, and so is a logout", () => {
     const node = restarted();
     expect([node.replica.isLoading, node.replica.heldCount]).toEqual([true, 0]);

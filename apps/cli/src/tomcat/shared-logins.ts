@@ -50,7 +50,7 @@ export async function sharedLoginChecks(): Promise<Check[]> {
     return instances.flatMap((own, at) =>
       instances
         .slice(0, at)
-        .filter((other) => sharedBy(own, other).length > 0 && !takeTurns(own, other))
+        .filter((other) => sharedBy(own, other).length > 0 && !areOneTomcat(own, other))
         .map((other) => ({
           result: "warning",
           text: errorMessage("SM_SETUP_SHARED_LOGINS", valuesOf(own, other)),
@@ -72,7 +72,7 @@ const sharedBy = (own: Instance, other: Instance): string[] => [
 ];
 
 /** Two directories with the same ports are one Tomcat before and after an update. */
-function takeTurns(own: Instance, other: Instance): boolean {
+function areOneTomcat(own: Instance, other: Instance): boolean {
   const [ours = [], theirs = []] = [own, other].map(({ base }) =>
     applicationsOf(tomcatInFiles(base)).flatMap(({ connectors }) => connectors),
   );

@@ -33,7 +33,7 @@ export interface Ends {
 /** What a copy has done so far. */
 export class Tally {
   copied = 0;
-  /** Keys that expired between the scan and their turn. */
+  /** Keys that expired between the scan and their copy. */
   expired = 0;
   /** Keys without a lifetime, among the copied ones. */
   endless = 0;
@@ -150,7 +150,7 @@ async function copyKey(ends: Ends, key: Buffer, tally: Tally): Promise<void> {
     tally.shortened += 1;
 }
 
-/** Sends the commands of this turn in one write. ioredis' own option for that breaks `call`. */
+/** Sends the commands of this event-loop iteration in one write. ioredis' own option for that breaks `call`. */
 function gather({ stream }: Redis): void {
   if (stream.writableCorked > 0) return;
   stream.cork();

@@ -83,11 +83,11 @@ export class MeshScene {
       case "copies-compared":
         return this.#answered(fact.peers);
       case "node-draining":
-        return this.#turn(fact.node, "draining");
+        return this.#setState(fact.node, "draining");
       case "node-paused":
-        return this.#turn(fact.node, "paused");
+        return this.#setState(fact.node, "paused");
       case "node-resumed":
-        return this.#turn(fact.node, "running");
+        return this.#setState(fact.node, "running");
       case "path-cut":
         this.#link(fact.from, fact.to).cutAtMs = fact.atMs;
         return this.#cut(fact.from, fact.to, true);
@@ -176,7 +176,7 @@ export class MeshScene {
       case "stopped":
         return this.#end(name);
       case "drain-started":
-        return this.#turn(name, "draining");
+        return this.#setState(name, "draining");
       case "join-started":
       case "join-finished":
         return this.#load(name, event.type === "join-started");
@@ -223,7 +223,7 @@ export class MeshScene {
     const views = [...node.seenBy];
     const isUp = views.some(([by, seen]) => seen === "alive" && this.#link(by, name).isOpen);
     const upState = (isDraining ?? node.state === "draining") ? "draining" : "running";
-    this.#turn(name, isUp ? upState : "down");
+    this.#setState(name, isUp ? upState : "down");
     const end = views.find(([, seen]) => seen === "left" || seen === "down")?.[1];
     if (!isUp && end) node.hasLeft = end === "left";
   }
@@ -255,13 +255,13 @@ export class MeshScene {
     node.isLoading = false;
     node.isSilent = false;
     node.version = version ?? node.version;
-    this.#turn(name, "running");
+    this.#setState(name, "running");
     this.#countUp();
   }
 
   #end(name: string): void {
     this.#forgetViewsOf(name);
-    this.#turn(name, "down");
+    this.#setState(name, "down");
   }
 
   #forget(name: string): void {
@@ -273,7 +273,7 @@ export class MeshScene {
     this.#countUp();
   }
 
-  #turn(name: string, state: NodeViewModel["state"]): void {
+  #setState(name: string, state: NodeViewModel["state"]): void {
     const node = this.#node(name);
     if (node.state === state) return;
     node.hasLeft = node.state === "draining" && state === "down";

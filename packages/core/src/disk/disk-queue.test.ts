@@ -97,7 +97,7 @@ const RECORD_BYTES = (() => {
 })();
 
 describe("writing to storage", () => {
-  test("the changes of one turn make one batch, which waits for no timer", () => {
+  test("the changes of one iteration make one batch, which waits for no timer", () => {
     const bench = new Bench();
     for (const name of ["a", "b", "a"]) bench.change(name);
     expect(bench.delays).toEqual([0]);

@@ -72,7 +72,7 @@ describe("P9: a miss", () => {
     expect(outcome()).toMatchObject({ status: "unknown" });
   });
 
-  test("travels in a batch with the others of its turn", () => {
+  test("travels in a batch with the others of its iteration", () => {
     const { pull, deliver } = joining(200);
     const outcomes = Array.from({ length: 200 }, (_, n) => pull(n));
     const frames = deliver().filter(({ type }) => type.startsWith("pull"));

@@ -381,7 +381,7 @@ describe("a pusher", () => {
     expect(Math.min(seen.gaps, seen.acked, seen.skipped)).toBeGreaterThan(10);
   });
 
-  test("continues where a reconnecting peer left off, with one push for one turn", () => {
+  test("continues where a reconnecting peer left off, with one push for one iteration", () => {
     const [a, b] = pair();
     for (let i = 0; i < 10; i++) a.write(i);
     for (const count of [10, 0]) {

@@ -138,7 +138,7 @@ class ResponseGuard {
     // Node sets `writableEnded` only after it has written the last bytes.
     await (isHead ? this.saving : Promise.resolve());
     // The application gets the error first, and may save again.
-    if (this.#refusal) await new Promise((turn) => setImmediate(turn));
+    if (this.#refusal) await new Promise((resolve) => setImmediate(resolve));
     if (this.#refusal || this.#res.writableEnded) await this.saving;
   }
 

@@ -233,7 +233,7 @@ async function leave(
     say(logLine("SM_SIGNAL_LISTENER_FAILED", { reason: String(error) })),
   );
   // A listener can begin its delay after other promises, as Nest's does.
-  await new Promise((turn) => setImmediate(turn));
+  await new Promise((resolve) => setImmediate(resolve));
   // The balancer may check the app's own route, which has only now begun to fail.
   const isAppDelaying = (): boolean => closer.isListening === true && others.isDelaying;
   if (isAppDelaying() && !options.isDeadlineSet) endsAtMs += delayedMs;

@@ -61,7 +61,7 @@ async function start(handler: Handler, options: { heldBytesMax?: number } = {}) 
     failTail: (status: number) => tail.resolve({ status } as SessionFailure),
     /** A whole request on another connection: whatever was under way has reached its socket. */
     settle: async () => {
-      for (let turn = 0; turn < 3; turn += 1) await fetch(`http://127.0.0.1:${port}/plain`);
+      for (let count = 0; count < 3; count += 1) await fetch(`http://127.0.0.1:${port}/plain`);
     },
     send: (text: string) => raw(port, text),
   };

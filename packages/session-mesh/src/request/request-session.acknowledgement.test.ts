@@ -50,7 +50,7 @@ function rawGet(origin: string, path: string, cookie = "") {
 
 /** Whole requests to the same process: what was on its way has arrived. */
 async function settle(origin: string): Promise<void> {
-  for (let turn = 0; turn < 10; turn += 1) await new Browser().get(`${origin}/plain`);
+  for (let count = 0; count < 10; count += 1) await new Browser().get(`${origin}/plain`);
 }
 
 test("P1: not one byte of a response leaves before its write is acknowledged", async () => {

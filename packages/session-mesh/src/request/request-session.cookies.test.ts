@@ -297,7 +297,7 @@ test("a short secret causes a warning, unless it only verifies", async () => {
   process.on("warning", listen);
   meshSession(node.mesh, { secret: ["sixteen letters or more", "old"] });
   meshSession(node.mesh, { secret: "s" });
-  await new Promise((turn) => setImmediate(turn));
+  await new Promise((resolve) => setImmediate(resolve));
   process.off("warning", listen);
   expect(warnings).toEqual([
     expect.stringMatching(/has only 1 character.* at least 16 .*openssl rand/),

@@ -30,7 +30,7 @@ test("P3: a response waits for the end of an id that the handler has not awaited
   const renewing = browser.get(`${a.origin}/renew`).finally(() => (isAnswered = true));
   await until("a has destroyed", () => a.events.some(({ type }) => type === "session-destroyed"));
   // A response that had left would have arrived by the end of these.
-  for (let turn = 0; turn < 10; turn += 1) await new Browser().get(`${a.origin}/plain`);
+  for (let count = 0; count < 10; count += 1) await new Browser().get(`${a.origin}/plain`);
   expect(isAnswered).toBe(false);
   await cluster.heal();
   expect((await renewing).text).toBe("renewed");

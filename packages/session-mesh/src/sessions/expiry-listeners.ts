@@ -8,7 +8,7 @@ import { takeDocuments } from "./documents.js";
 import { showDrafts } from "./drafts.js";
 import type { SessionContext } from "./session-context.js";
 
-/** After this long, requests get a turn. */
+/** After this long, requests may run. */
 const SLICE_MS: Millis = 2;
 
 /**

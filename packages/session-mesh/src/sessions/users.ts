@@ -187,7 +187,7 @@ export class Users {
     return this.#replica?.isLoading === true;
   }
 
-  /** Reads the stored cutoffs that could end a login ahead of their turn. They end its sessions. */
+  /** Reads the stored cutoffs that could end a login ahead of the other records. They end its sessions. */
   loadCutoffs(login: Login): void {
     if (!this.isLoading) return;
     this.#parts.runtime.run((replica) => {

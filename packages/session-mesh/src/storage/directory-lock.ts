@@ -56,7 +56,7 @@ export async function awaitLock<T>(
 /** Takes the lock in the name of `holder`. Resolves with undefined if it is taken. */
 export async function tryLock(directory: string, holder = ""): Promise<Unlock | undefined> {
   const path = socketPathIn(directory);
-  const turn = await takeTurn(directory);
+  const attemptFile = await beginAttempt(directory);
   try {
     const server = (await listen(path, holder)) ?? (await replaceStale(path, holder));
     if (!server) return undefined;
@@ -64,7 +64,7 @@ export async function tryLock(directory: string, holder = ""): Promise<Unlock | 
     return () => new Promise((resolve) => server.close(() => resolve()));
   } finally {
     // A file that stays only delays the next attempt.
-    await unlink(turn).catch(() => {});
+    await unlink(attemptFile).catch(() => {});
   }
 }
 
@@ -78,7 +78,7 @@ export function holderOf(directory: string): Promise<string> {
  * Lets one process at a time attempt the lock, until it removes the returned file. Otherwise two
  * workers that find the same stale socket could both replace it.
  */
-async function takeTurn(directory: string): Promise<string> {
+async function beginAttempt(directory: string): Promise<string> {
   const path = join(directory, "locking");
   for (;;) {
     try {

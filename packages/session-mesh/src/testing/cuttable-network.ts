@@ -1,13 +1,13 @@
 /** A network in memory that can be split into sides, which do not hear each other. */
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as nextIteration } from "node:timers/promises";
 import { createMemoryNetwork } from "../transports/memory.js";
 import type { Connection, ConnectionListener, Transport } from "../transports/transport.js";
 
-/** A node answers a frame within this many turns of the event loop. */
-const QUIET_TURNS = 4;
+/** A node answers a frame within this many iterations of the event loop. */
+const QUIET_ITERATIONS = 4;
 
-/** How many turns `delivered` waits for a network that never rests. */
-const TURNS_MAX = 1_000;
+/** How many iterations `delivered` waits for a network that never rests. */
+const ITERATIONS_MAX = 1_000;
 
 /** Frames that wait on a stalled connection; with one more it closes. */
 const WAITING_FRAMES_MAX = 10_000;
@@ -78,9 +78,9 @@ export class CuttableNetwork {
 
   /** Resolves when the frames on their way have arrived, and so have the answers to them. */
   async delivered(): Promise<void> {
-    for (let turn = 0, quiet = 0; quiet < QUIET_TURNS && turn < TURNS_MAX; turn += 1) {
+    for (let iteration = 0, quiet = 0; quiet < QUIET_ITERATIONS && iteration < ITERATIONS_MAX; iteration += 1) {
       const before = this.#eventCount;
-      await nextTurn();
+      await nextIteration();
       quiet = this.#eventCount === before ? quiet + 1 : 0;
     }
   }

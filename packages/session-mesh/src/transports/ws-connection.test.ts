@@ -1,4 +1,4 @@
-/** A peer that sends much, as when a node joins, leaves turns to everybody else. */
+/** A peer that sends much, as when a node joins, lets other work run. */
 import { once } from "node:events";
 import { expect, test } from "vitest";
 import { WebSocket } from "ws";
@@ -7,18 +7,18 @@ import { createWebSocketTransport } from "./ws.js";
 const FRAMES = 100;
 const FRAME_BYTES = 40_000;
 
-test("a connection takes only a few large frames per turn, however many are waiting", async () => {
+test("a connection takes only a few large frames per iteration, however many are waiting", async () => {
   const transport = createWebSocketTransport(
     { host: "127.0.0.1", port: 0 },
     { frameBytesMax: FRAME_BYTES },
   );
   let taken = 0;
-  const takenInTurn = [0];
+  const takenInIteration = [0];
   const address = await transport.listen((connection) => {
     connection.trust();
     const received = (): void => {
       taken += 1;
-      takenInTurn[0] = (takenInTurn[0] ?? 0) + 1;
+      takenInIteration[0] = (takenInIteration[0] ?? 0) + 1;
     };
     return { received, closed: () => {} };
   });
@@ -26,13 +26,13 @@ test("a connection takes only a few large frames per turn, however many are wait
   await once(socket, "open");
   for (let frame = 0; frame < FRAMES; frame++) socket.send(Buffer.alloc(FRAME_BYTES));
   while (taken < FRAMES) {
-    takenInTurn.unshift(0);
+    takenInIteration.unshift(0);
     await new Promise((resolve) => setImmediate(resolve));
   }
   socket.terminate();
   await transport.close();
   // The fourth passes the limit, and the chunk that ends it can end others.
-  expect(Math.max(...takenInTurn)).toBeLessThanOrEqual(6);
+  expect(Math.max(...takenInIteration)).toBeLessThanOrEqual(6);
 });
 
 test("a reason is cut at a character where a close frame is full, and reaches the peer", async () => {

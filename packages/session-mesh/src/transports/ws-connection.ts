@@ -19,11 +19,11 @@ const CLOSE_DEADLINE_MS = 1_000;
 const REASON_BYTES_MAX = 123;
 
 /**
- * Bytes read from one peer before other work gets a turn. Node alone would read 2 MB when a node
+ * Bytes read from one peer before other work runs. Node alone would read 2 MB when a node
  * joins, and answer no request for a third of a second. With much less, a busy node that returns
  * reads the sessions that it asks for more slowly than its users come (bench: scale).
  */
-const TURN_BYTES_MAX = 128 * 1024;
+const ITERATION_BYTES_MAX = 128 * 1024;
 
 /** The small frames of one tick share one system call, because the call costs more than a frame. */
 const BATCH_BYTES_MAX = 1_024;
@@ -88,10 +88,10 @@ export function adoptSocket(
     },
   });
 
-  const countTurn = turnsOf(socket);
+  const countIteration = iterationsOf(socket);
 
   socket.on("message", (data: RawData, isBinary: boolean) => {
-    if (!IS_BUN) countTurn((data as Buffer).length);
+    if (!IS_BUN) countIteration((data as Buffer).length);
     else if (!isTrusted) countUnproven(data as Buffer);
     if (fault !== undefined || ownReason !== undefined) return;
     if (isBinary) listener.received(data as Buffer);
@@ -126,19 +126,19 @@ export function orTerminate(socket: WebSocket, call: () => void): void {
   }
 }
 
-/** Counts received bytes, and pauses the socket for one turn after every `TURN_BYTES_MAX`. */
-function turnsOf(socket: WebSocket): (bytes: number) => void {
-  let turnBytes = 0;
-  const nextTurn = (): void => {
-    turnBytes = 0;
+/** Counts received bytes, and pauses the socket for one event-loop iteration after every `ITERATION_BYTES_MAX`. */
+function iterationsOf(socket: WebSocket): (bytes: number) => void {
+  let iterationBytes = 0;
+  const nextIteration = (): void => {
+    iterationBytes = 0;
     socket.resume();
   };
   return (bytes) => {
-    if (turnBytes >= TURN_BYTES_MAX) return;
-    turnBytes += bytes;
-    if (turnBytes < TURN_BYTES_MAX) return;
+    if (iterationBytes >= ITERATION_BYTES_MAX) return;
+    iterationBytes += bytes;
+    if (iterationBytes < ITERATION_BYTES_MAX) return;
     socket.pause();
-    postponeReading(nextTurn);
+    postponeReading(nextIteration);
   };
 }
 

@@ -1,15 +1,15 @@
 /**
  * Queues messages for a data channel, so that the channel's own buffer stays small. In Node, a
- * channel reports its buffered bytes a turn late, and has no event for an emptied buffer. So it
- * gets a few messages in each turn, and is polled while it is full.
+ * channel reports its buffered bytes one event-loop iteration late, and has no event for an emptied buffer. So it
+ * gets a few messages in each iteration, and is polled while it is full.
  */
 import type { Millis } from "@session-mesh/core";
 import { after, soon } from "../runtime/timers.js";
 import type { SimplePeer } from "./simple-peer.js";
 
-/** The bytes that the channel gets in one turn: eight full messages, or many small ones. */
-const TURN_BYTES_MAX = 131_072;
-const TURN_MESSAGES_MAX = 256;
+/** The bytes that the channel gets in one iteration: eight full messages, or many small ones. */
+const ITERATION_BYTES_MAX = 131_072;
+const ITERATION_MESSAGES_MAX = 256;
 
 /**
  * Sent messages are removed from the queue this many at a time, which is faster than one by one.
@@ -64,7 +64,7 @@ export class Outbox {
     const isWaiting = this.#next < this.#waiting.length;
     if (this.#peer.connected && isWaiting && this.#sendSome()) {
       this.#forgetSent();
-      // Messages queued in this turn wait for the next, when the channel has reported its buffer.
+      // Messages queued in this iteration wait for the next, when the channel has reported its buffer.
       soon(this.#flow);
       return;
     }
@@ -83,7 +83,7 @@ export class Outbox {
   /** Returns false if the channel has closed. It refuses messages before it reports that. */
   #sendSome(): boolean {
     let bytes = 0;
-    for (let count = 0; count < TURN_MESSAGES_MAX && bytes < TURN_BYTES_MAX; count++) {
+    for (let count = 0; count < ITERATION_MESSAGES_MAX && bytes < ITERATION_BYTES_MAX; count++) {
       const message = this.#waiting[this.#next];
       if (!message) return true;
       try {

@@ -83,7 +83,7 @@ export class DocLog {
     if (isInsertion && !this.#fits(list)) throw new DocError("too-large");
     list.requireSpaceOnNode();
     const hasOlder = records.length < list.records.length;
-    const isSnapshot = hasUnstored || hasOlder || takeSnapshotTurn(list, change);
+    const isSnapshot = hasUnstored || hasOlder || claimSnapshot(list, change);
     const known = records.map(tagOf).filter((tag) => this.#tags.has(tag));
     const doc = isSnapshot && known.length < records.length ? this.#copyWith(list) : this.doc;
     const record = isSnapshot
@@ -130,7 +130,7 @@ export class DocLog {
 }
 
 /** Whether a snapshot is due, and no overlapping request on this node has just made one. */
-function takeSnapshotTurn({ records, node }: RecordList, change: Uint8Array): boolean {
+function claimSnapshot({ records, node }: RecordList, change: Uint8Array): boolean {
   const [first] = records;
   if (!first) return false;
   const bytes = records.reduce((sum, record) => sum + record.length, change.length);

@@ -18,7 +18,7 @@ function start(settled?: AckResult, isAlone = false) {
   return { awaited, acknowledgements: new Acknowledgements(records as SessionRecords, 1) };
 }
 
-test("P1: the writes of one turn wait for the latest, and a later write waits anew", async () => {
+test("P1: the writes of one iteration wait for the latest, and a later write waits anew", async () => {
   const { awaited, acknowledgements } = start();
   const outcomes = await Promise.all([1, 3, 2].map(async (seq) => acknowledgements.of(seq)));
   expect(outcomes).toEqual([CONFIRMED, CONFIRMED, CONFIRMED]);
@@ -29,7 +29,7 @@ test("P1: the writes of one turn wait for the latest, and a later write waits an
 test.each([
   { when: "it is confirmed", settled: CONFIRMED, isAlone: false },
   { when: "the node has no peers", settled: DEGRADED, isAlone: true },
-])("a write is answered in the same turn if $when", ({ settled, isAlone }) => {
+])("a write is answered in the same iteration if $when", ({ settled, isAlone }) => {
   expect(start(settled, isAlone).acknowledgements.of(1)).toBe(settled);
 });
 

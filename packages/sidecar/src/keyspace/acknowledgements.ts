@@ -2,7 +2,7 @@
  * Lets the reply to a write wait until the peers have it. Redis clients carry no version cookie, so
  * this is what makes a read on another machine see the write.
  *
- * All writes of one turn of the event loop share one wait: they are sent together, and
+ * All writes of one iteration of the event loop share one wait: they are sent together, and
  * acknowledgements are cumulative.
  */
 import type { AckResult } from "session-mesh";
@@ -30,7 +30,7 @@ export class Acknowledgements {
     const settled = this.#records.settledAcks({ seq, acks: this.#acks });
     // A late peer is not waited for, but `awaitAcks` sends it the change before the reply leaves.
     if (settled && (!settled.degraded || this.#records.isAlone)) return settled;
-    const waiting = { seq, outcome: atEndOfTurn().then(() => this.#ask()) };
+    const waiting = { seq, outcome: atEndOfIteration().then(() => this.#ask()) };
     this.#waiting = waiting;
     return waiting.outcome;
   }
@@ -60,6 +60,6 @@ export class DegradedWrites {
   }
 }
 
-function atEndOfTurn(): Promise<void> {
+function atEndOfIteration(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

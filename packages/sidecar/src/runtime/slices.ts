@@ -1,7 +1,7 @@
 /**
  * Runs long work in slices, so that other clients are served in between. Work is a generator that
  * yields nothing where it may be interrupted, or a promise that it has to wait for. One waiting job
- * continues in each turn of the event loop, the oldest first.
+ * continues in each iteration of the event loop, the oldest first.
  */
 import type { Millis } from "session-mesh";
 
@@ -11,7 +11,7 @@ const SLICE_MS: Millis = 8;
 /** Work in steps that finally returns a `T`. */
 export type Steps<T> = Generator<Promise<unknown> | undefined, T>;
 
-/** Runs the first slice at once. If the work is not done by then, the rest runs in later turns. */
+/** Runs the first slice at once. If the work is not done by then, the rest runs in later iterations. */
 export function inSlices<T>(steps: Steps<T>): T | Promise<T> {
   const step = doSlice(steps);
   if (step.done) return step.value;
@@ -54,17 +54,17 @@ export function sliceEndMs(): Millis {
 
 const waiting: (() => void)[] = [];
 
-/** Resolves when it is the caller's turn to continue its long work. */
-export function nextTurn(): Promise<void> {
+/** Resolves when the caller may continue its long work. */
+export function nextIteration(): Promise<void> {
   return new Promise((resolve) => {
     waiting.push(resolve);
-    if (waiting.length === 1) setImmediate(giveTurn);
+    if (waiting.length === 1) setImmediate(resumeNext);
   });
 }
 
-function giveTurn(): void {
+function resumeNext(): void {
   waiting.shift()?.();
-  if (waiting.length > 0) setImmediate(giveTurn);
+  if (waiting.length > 0) setImmediate(resumeNext);
 }
 
 async function finish<T>(job: Job<T>): Promise<T> {
@@ -74,7 +74,7 @@ async function finish<T>(job: Job<T>): Promise<T> {
   if (job.isTakenOver) return new Promise(() => {});
   for (let next = job.awaited; ;) {
     try {
-      await (next ?? nextTurn());
+      await (next ?? nextIteration());
     } catch (failure) {
       // Runs the work's `finally` blocks, which release its keys.
       steps.throw(failure);

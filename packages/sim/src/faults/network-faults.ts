@@ -72,15 +72,15 @@ function flap(context: FaultContext, paths: readonly Path[]): InjectedFault | un
   let heal: (() => void) | undefined;
   let cuts = 0;
   let isOver = false;
-  const turn = (): void => {
+  const flap = (): void => {
     if (isOver) return;
     if (heal) heal();
     heal = heal ? undefined : cut(context, paths);
     cuts += Number(heal !== undefined);
     if (cuts === 3 && heal) context.happened("flapping");
-    simulator.after(random.range(50, 700), turn);
+    simulator.after(random.range(50, 700), flap);
   };
-  turn();
+  flap();
   const undo = (): void => {
     isOver = true;
     heal?.();

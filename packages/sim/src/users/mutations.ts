@@ -200,12 +200,12 @@ class Mutating {
     if (step > 0) return;
     const draft = this.#draft;
     const { menu } = draft;
-    const turn = this.#number % 7;
+    const step = this.#number % 7;
     const isDoubled = new Set(menu?.map(({ id }) => id)).size !== menu?.length;
-    if (!menu) draft.menu = [{ id: "tea" }, { id: turn === 0 ? "bun" : "jam" }];
-    else if (isDoubled || turn < 4) delete draft.menu;
-    else if (turn === 4) menu.push({ id: name });
-    else if (turn === 5 && menu.at(-1)?.id !== "tea") menu.pop();
+    if (!menu) draft.menu = [{ id: "tea" }, { id: step === 0 ? "bun" : "jam" }];
+    else if (isDoubled || step < 4) delete draft.menu;
+    else if (step === 4) menu.push({ id: name });
+    else if (step === 5 && menu.at(-1)?.id !== "tea") menu.pop();
     else if (menu[0]) menu[0].size = this.#number;
   }
 
@@ -223,30 +223,30 @@ class Mutating {
     else scratch[key] = random.pick(values);
   }
 
-  #profile(name: string, turn: number): void {
+  #profile(name: string, step: number): void {
     const draft = this.#draft;
     const { profile } = draft;
-    const optional = `may${turn % 3}`;
+    const optional = `may${step % 3}`;
     const changes = [
-      () => (draft.profile = { id: name, role: turn % 2, roles: [name], [optional]: { name } }),
-      () => ((draft.profile ??= {})[optional] = { name, turn }),
+      () => (draft.profile = { id: name, role: step % 2, roles: [name], [optional]: { name } }),
+      () => ((draft.profile ??= {})[optional] = { name, turn: step }),
       () => (draft.profile = { ...profile, id: name }),
       () => Array.isArray(profile?.["roles"]) && profile["roles"].push(name),
       () => (draft.profile = { id: name, role: 0 }),
       () => profile && (profile["roles"] = [name]),
       () => delete draft.profile,
     ];
-    changes[turn % changes.length]?.();
+    changes[step % changes.length]?.();
   }
 
-  #group(name: string, turn: number): void {
+  #group(name: string, step: number): void {
     const draft = this.#draft;
-    if (turn % 5 === 0) draft.coupon = { [name]: 1 };
-    else if (turn % 5 === 1) delete draft.coupon;
+    if (step % 5 === 0) draft.coupon = { [name]: 1 };
+    else if (step % 5 === 1) delete draft.coupon;
     else {
       const basket = (draft.basket ??= []);
       if (basket.push(name) > THINGS_MAX) basket.shift();
-      draft.total = turn;
+      draft.total = step;
     }
   }
 

@@ -57,7 +57,7 @@ export class Visit {
   sideWrites({ viewModel, copies }: Moment): SideWrites[] {
     const shown = { viewModel, values: this.#values, theme: "light" } as const;
     // The common copy, and then the copies at the heal.
-    for (let turn = 0; turn < 2; turn++) {
+    for (let count = 0; count < 2; count++) {
       const missing = missingValues(shown, this.#id);
       if (missing) this.#values.remember(missing.session, this.#lookBack(missing.atMs));
     }

@@ -118,7 +118,7 @@ export class AntiEntropy {
     if (isFirst || this.#isDonor(peer)) this.request(peer, { thorough: true });
   }
 
-  /** Queues a round with `peer`. It is dropped if the peer is suspected when its turn comes. */
+  /** Queues a round with `peer`. It is dropped if the peer is suspected when it would start. */
   request(peer: NodeId, { thorough }: { thorough: boolean }): void {
     this.#due.set(peer, thorough || this.#due.get(peer) === true);
     this.startNext();

@@ -1,5 +1,5 @@
 /**
- * Sends full sessions to peers for repair: one chunk per event-loop turn, with only a few chunks
+ * Sends full sessions to peers for repair: one chunk per event-loop iteration, with only a few chunks
  * unconfirmed. Urgent messages on the same link therefore wait behind a few chunks at most.
  */
 import type { Context } from "../../context.js";
@@ -115,7 +115,7 @@ export class Outboxes {
     return outbox;
   }
 
-  /** Compares one batch and sends one chunk. Schedules the rest for a later event-loop turn. */
+  /** Compares one batch and sends one chunk. Schedules the rest for a later event-loop iteration. */
   #pump(peer: NodeId, outbox: Outbox): void {
     if (outbox.isScheduled) return;
     if (this.#maySearch(peer, outbox)) this.#searchSlice(outbox);

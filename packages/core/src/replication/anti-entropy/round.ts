@@ -58,7 +58,7 @@ import type { Moment, Retention } from "./retention.js";
 
 /**
  * How many batches of hash partitions (slices) are in progress at once. Several hide the round-trip
- * time, but their answers may all have to be handled in one event-loop turn.
+ * time, but their answers may all have to be handled in one event-loop iteration.
  */
 const OPEN_SLICES_MAX = 6;
 

@@ -46,7 +46,7 @@ export class Site {
   requests = 0;
   longestWaitMs: Millis = 0;
   readonly #abandon: AbortSignal;
-  #turn: Promise<void> = Promise.resolve();
+  #paused: Promise<void> = Promise.resolve();
 
   constructor(url: URL, abandon: AbortSignal) {
     this.url = url;
@@ -58,7 +58,7 @@ export class Site {
     let { url } = this;
     let hasNewSession = false;
     for (let redirects = 0; ; redirects++) {
-      await (this.#turn = this.#turn.then(() => delay(PAUSE_MS)));
+      await (this.#paused = this.#paused.then(() => delay(PAUSE_MS)));
       const startMs = performance.now();
       const answer = await get(url, jar.headerFor(url), this.#abandon);
       this.longestWaitMs = Math.max(this.longestWaitMs, Math.round(performance.now() - startMs));

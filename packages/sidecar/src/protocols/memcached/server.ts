@@ -14,7 +14,7 @@ import {
 } from "../listener/listener.js";
 import { keyIdOf, MEMCACHED_DB } from "../../keyspace/key.js";
 import { type Deferred, error, OK, type Outcome, type Reply } from "../reply.js";
-import { inSlices, nextTurn, sliceEndMs } from "../../runtime/slices.js";
+import { inSlices, nextIteration, sliceEndMs } from "../../runtime/slices.js";
 import { binaryRequests, REQUEST_MAGIC } from "./binary.js";
 import type { Client } from "../../keyspace/keyspace.js";
 import { Input } from "./input.js";
@@ -250,7 +250,7 @@ class MemcachedConnection {
       if (!request) break;
       this.unfinishedSince = undefined;
       this.#start(request);
-      if (!this.#isBlocked && performance.now() >= endMs) this.#blockUntil(nextTurn());
+      if (!this.#isBlocked && performance.now() >= endMs) this.#blockUntil(nextIteration());
     }
     const needsInput = this.#mayStart;
     socket.uncork();

@@ -15,7 +15,7 @@ import type { Keyspace } from "../../keyspace/keyspace.js";
 import { isLoopbackHost } from "../../runtime/loopback.js";
 import type { Interpreter } from "../lua/interpreter.js";
 import type { ScriptCache } from "../lua/script-cache.js";
-import { nextTurn, sliceEndMs } from "../../runtime/slices.js";
+import { nextIteration, sliceEndMs } from "../../runtime/slices.js";
 import { CommandDecoder, ProtocolError, UNAUTHENTICATED } from "./command-decoder.js";
 import {
   type Command,
@@ -101,7 +101,7 @@ export class Connection {
   #isClosing = false;
   #hasEnded = false;
   #isResumeDue = false;
-  /** A command of the current turn has used a key. The clock is read once for a whole pipeline. */
+  /** A command of the current iteration has used a key. The clock is read once for a whole pipeline. */
   #hasUsedKey = false;
   #isTomcat = false;
   /** How many of the next commands have had their keys prefetched. */
@@ -219,7 +219,7 @@ export class Connection {
     if (readingLinks) this.#blockUntil(readingLinks);
     if (this.#isBlocked && this.receivedBytes > READ_AHEAD_BYTES_MAX) this.#socket.pause();
     this.#run();
-    // Node would go on to read 2 MB in this turn, which can be 200,000 arguments.
+    // Node would go on to read 2 MB in this iteration, which can be 200,000 arguments.
     if (chunk.length >= READ_BYTES) this.#letOthersGo();
   }
 
@@ -249,9 +249,9 @@ export class Connection {
     if (this.#hasEnded) this.#endWhenAnswered();
   }
 
-  /** Continues a long pipeline in a later turn. */
+  /** Continues a long pipeline in a later iteration. */
   #letOthersGo(): void {
-    if (!this.#isBlocked) this.#blockUntil(nextTurn());
+    if (!this.#isBlocked) this.#blockUntil(nextIteration());
   }
 
   #blockUntil(done: Promise<unknown>): void {

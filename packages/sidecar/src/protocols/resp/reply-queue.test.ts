@@ -122,7 +122,7 @@ test("long lists leave in parts, and the next reply follows them", async () => {
   for (const list of lists) queue.add(array(list.map((item) => bulk(item))), 2);
   queue.add(integer(1), 2);
   const parts = [taken()];
-  for (let turn = 0; turn < 100 && queue.length > 0; turn++) {
+  for (let iteration = 0; iteration < 100 && queue.length > 0; iteration++) {
     await settled();
     if (told.pop() === "ready") queue.release();
     parts.push(taken());

@@ -1,9 +1,9 @@
 /** The replies of one connection, in the order of its commands, whichever is ready first. */
-import { nextTurn } from "../../runtime/slices.js";
+import { nextIteration } from "../../runtime/slices.js";
 import type { ReplyEncoder } from "./reply-encoder.js";
 import type { Deferred, Outcome, Protocol, Reply } from "../reply.js";
 
-/** A longer list is encoded over several turns. */
+/** A longer list is encoded over several event-loop iterations. */
 const PART_BYTES = 64 * 1024;
 /** The least that an item of a list takes when it is encoded. */
 const ITEM_BYTES = 4;
@@ -35,7 +35,7 @@ export class ReplyQueue {
   #bytes = 0;
   /** The rest of the first reply, if a part of it is encoded. */
   #rest: Generator<void, void> | undefined;
-  #isTurnAwaited = false;
+  #isIterationAwaited = false;
 
   constructor(options: ReplyQueueOptions) {
     this.#options = options;
@@ -101,15 +101,15 @@ export class ReplyQueue {
 
   /** Returns whether that was the last part. */
   #writePart(reply: Reply, protocol: Protocol): boolean {
-    if (this.#isTurnAwaited) return false;
+    if (this.#isIterationAwaited) return false;
     this.#rest ??= this.#options.encoder.writeInParts(reply, protocol, PART_BYTES);
     if (this.#rest.next().done) {
       this.#rest = undefined;
       return true;
     }
-    this.#isTurnAwaited = true;
-    void nextTurn().then(() => {
-      this.#isTurnAwaited = false;
+    this.#isIterationAwaited = true;
+    void nextIteration().then(() => {
+      this.#isIterationAwaited = false;
       this.#options.onReady();
     });
     return false;

@@ -44,7 +44,7 @@ export class RedisServer
   readonly node: string;
   readonly startedAt: number = Date.now();
   #forgotten: ListenerCounts = noCounts();
-  /** Shared by all connections: each empties it before its turn ends. */
+  /** Shared by all connections: each empties it before another one runs. */
   readonly encoder: ReplyEncoder = new ReplyEncoder();
   readonly replyCache: ReplyCache;
   readonly scripts: ScriptCache = new ScriptCache();

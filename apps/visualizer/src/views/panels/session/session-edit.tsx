@@ -11,14 +11,14 @@ interface Properties {
   readonly session: string;
   readonly copy: CopyLook;
   /** Which of the columns it is. */
-  readonly turn: number;
+  readonly column: number;
 }
 
 /** Fields are edited in place, in value.tsx. */
-export function SessionEdit({ player, session, copy, turn }: Properties): preact.JSX.Element {
+export function SessionEdit({ player, session, copy, column }: Properties): preact.JSX.Element {
   const { node, status } = copy;
   // Each tab of a room may show its own node first.
-  const [sold, sell] = useState(player.source.ownNode ? sumOf(node) : turn * 2);
+  const [sold, sell] = useState(player.source.ownNode ? sumOf(node) : column * 2);
   const { actions } = player.source;
   const item = GOODS[sold % GOODS.length] ?? "";
   const isOver = status === "destroyed" || status === "unreachable" || !!copy.isPaused;

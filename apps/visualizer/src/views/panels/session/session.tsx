@@ -79,7 +79,7 @@ export function Session({
                 <td />
                 {columns.map((copy, index) => (
                   <td key={copy.node}>
-                    <SessionEdit player={player} session={session.id} copy={copy} turn={index} />
+                    <SessionEdit player={player} session={session.id} copy={copy} column={index} />
                   </td>
                 ))}
               </tr>

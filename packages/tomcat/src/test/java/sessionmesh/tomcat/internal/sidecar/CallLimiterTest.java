@@ -20,12 +20,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CallLimiterTest {
   private final ManualClock clock = new ManualClock();
-  private final CallLimiter turns = new CallLimiter(clock);
+  private final CallLimiter limiter = new CallLimiter(clock);
   private final List<CallLimiter.Permit> taken = new ArrayList<>();
 
   @BeforeEach
   void takeAll() throws IOException {
-    while (taken.size() < CallLimiter.CALLS_MAX) taken.add(turns.acquire(Assertions::fail));
+    while (taken.size() < CallLimiter.CALLS_MAX) taken.add(limiter.acquire(Assertions::fail));
   }
 
   @Test
@@ -33,10 +33,10 @@ class CallLimiterTest {
     FutureTask<Boolean> first = queue(Assertions::fail, false);
     FutureTask<Boolean> second = queue(Assertions::fail, true);
     assertFalse(first.isDone());
-    turns.release(taken.get(0));
+    limiter.release(taken.get(0));
     assertFalse(first.get());
     assertFalse(second.isDone());
-    turns.release(taken.get(1));
+    limiter.release(taken.get(1));
     assertTrue(second.get(), "an interrupt is kept for the application");
   }
 
@@ -47,7 +47,7 @@ class CallLimiterTest {
     clock.pass(callMs);
     FutureTask<Boolean> next = queue(() -> clock.pass(pingMs), false);
     assertEquals(isFreed, next.isDone());
-    turns.release(taken.get(0));
+    limiter.release(taken.get(0));
     next.get();
   }
 
@@ -57,7 +57,7 @@ class CallLimiterTest {
     assertThrows(
         IOException.class,
         () ->
-            turns.acquire(
+            limiter.acquire(
                 () -> {
                   throw new IOException();
                 }));
@@ -71,7 +71,7 @@ class CallLimiterTest {
         new FutureTask<>(
             () -> {
               if (isInterrupted) Thread.currentThread().interrupt();
-              turns.acquire(ping);
+              limiter.acquire(ping);
               return Thread.interrupted();
             });
     Thread thread = new Thread(call);
