@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT, run } from "./tools.js";
 
-/** What stands before this project's version. Prose about a release, and dependencies, have none of it. */
+/** What stands before this project's version. Prose about a version, and dependencies, have none of it. */
 const BEFORE = [
   /^ {2}"version": "/,
   /session-mesh[a-z-]*[-_:]/,
@@ -11,7 +11,7 @@ const BEFORE = [
   /newTag: "/,
 ];
 
-/** These speak of earlier releases. */
+/** These speak of earlier versions. */
 const HISTORY = ["CHANGELOG.md", "test"];
 
 export function withVersion(text: string, from: string, to: string): string {

@@ -1,5 +1,5 @@
 /**
- * Makes one jar of the Java sources, for one release of Tomcat, with the compiler of this machine.
+ * Makes one jar of the Java sources, for one line of Tomcat, with the compiler of this machine.
  *
  * The sources name no servlet type (Tomcat 9 has them in `javax`, 10.1 in `jakarta`), so they are
  * compiled as they are against either, for Java 8: Tomcat 9 runs on that, and what is compiled against
@@ -25,7 +25,7 @@ import { jarMessage } from "./errors.js";
 export const TOMCATS = ["9", "10"] as const;
 
 /** 9, or 10 for 10.1. */
-export type TomcatRelease = (typeof TOMCATS)[number];
+export type TomcatLine = (typeof TOMCATS)[number];
 
 /** A jar could not be made; the text says what is missing and how to get it. Nothing was written. */
 export class TomcatJarError extends Error {
@@ -39,10 +39,10 @@ const COLLECTIONS = join(PACKAGE, "collections/src/main/java");
 /** A compiler that runs for seconds is done before the JVM's best code would be. */
 const QUICK_START = ["-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"];
 
-/** The jars of a Tomcat release where Debian's packages put them; empty where there are none. */
-export function tomcatLibraries(release: TomcatRelease): readonly string[] {
+/** The jars of a Tomcat line where Debian's packages put them; empty where there are none. */
+export function tomcatLibraries(line: TomcatLine): readonly string[] {
   // Each is there twice, once with its version: that name is left out.
-  return jarsIn("/usr/share/java", new RegExp(`^tomcat${release}-[a-z-]+\\.jar$`));
+  return jarsIn("/usr/share/java", new RegExp(`^tomcat${line}-[a-z-]+\\.jar$`));
 }
 
 /** The jars of an unpacked Tomcat, by its `lib` directory; one that is needed lies in `bin`. */

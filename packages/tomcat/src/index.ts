@@ -10,5 +10,5 @@ export {
   TOMCATS,
   TomcatJarError,
   tomcatLibraries,
-  type TomcatRelease,
+  type TomcatLine,
 } from "./compile-jar.js";

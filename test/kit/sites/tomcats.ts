@@ -16,14 +16,14 @@ import {
 import { homedir, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { catalinaArguments, Program, START_DEADLINE_MS, untilStarted } from "@session-mesh/rig";
-import { compileJar, librariesOf, tomcatLibraries, type TomcatRelease } from "@session-mesh/tomcat";
+import { compileJar, librariesOf, tomcatLibraries, type TomcatLine } from "@session-mesh/tomcat";
 import { ROOT } from "../sources.js";
 import { builtOnce } from "./built-once.js";
 
 const SOURCES = join(ROOT, "test/systems/tomcat/java");
 
 /** Tomcat 11 runs the jar that is made for 10.1. */
-export type Release = TomcatRelease | "11";
+export type Release = TomcatLine | "11";
 
 export function jarsOf(release: Release): readonly string[] {
   if (release !== "11") return tomcatLibraries(release);

@@ -2,13 +2,13 @@
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** Until `release`, they only abort `signal`. */
-export function catchInterrupts(): { readonly signal: AbortSignal; readonly release: () => void } {
+/** Until `restore`, they only abort `signal`. */
+export function catchInterrupts(): { readonly signal: AbortSignal; readonly restore: () => void } {
   const controller = new AbortController();
   const abort = (): void => controller.abort();
   for (const name of SIGNALS) process.on(name, abort);
-  const release = (): void => {
+  const restore = (): void => {
     for (const name of SIGNALS) process.off(name, abort);
   };
-  return { signal: controller.signal, release };
+  return { signal: controller.signal, restore };
 }

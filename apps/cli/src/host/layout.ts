@@ -21,5 +21,5 @@ export const KEY_COPIES_FOLDER: string = `${KEY_FOLDER}/tomcat-key-digests`;
 export const INSTANCES_FOLDER: string = `${KEY_FOLDER}/tomcats`;
 /** A file for each running Tomcat whose Manager is being changed. */
 export const CHANGES_FOLDER: string = `${KEY_FOLDER}/changing-tomcats`;
-/** Apart from CONFIG_FILE, in which older releases refuse keys that they do not know. */
+/** Apart from CONFIG_FILE, in which older versions refuse keys that they do not know. */
 export const SITE_FILE: string = `${KEY_FOLDER}/site.conf`;

@@ -236,7 +236,7 @@ export class CookieSlots {
   }
 
   /**
-   * The first cookie name of a slot, specific to this process and session. Released versions accept
+   * The first cookie name of a slot, specific to this process and session. Earlier versions accept
    * only the slot digits 0 to 3, so higher slots change the hash instead.
    */
   #firstNameOf(id: string, slot: number): string {

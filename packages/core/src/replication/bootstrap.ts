@@ -1,5 +1,5 @@
 /**
- * The bootstrap: a starting node fetches the cluster's sessions. Released names call it *filling*
+ * The bootstrap: a starting node fetches the cluster's sessions. Options and metrics call it *filling*
  * or a *join*.
  */
 import { JOIN_GRACE_MS } from "../config.js";

@@ -16,11 +16,11 @@ export class WriteOrder {
     const result = earlier.length === 0 ? write() : after(earlier, write);
     if (!result) return;
     const answered = new Promise<void>((resolve) => {
-      const release = (): void => {
+      const finish = (): void => {
         for (const key of keys) if (this.#latest.get(key) === answered) this.#latest.delete(key);
         resolve();
       };
-      const onSettled = typeof callback === "function" ? () => process.nextTick(release) : release;
+      const onSettled = typeof callback === "function" ? () => process.nextTick(finish) : finish;
       result.then(onSettled, onSettled);
     });
     for (const key of keys) this.#latest.set(key, answered);

@@ -155,16 +155,16 @@ export function drainOnSignal(
   });
   for (const signal of settled.signals) process.prependListener(signal, onSignal);
   const others = new OtherListeners(settled.signals);
-  const release = (): void => {
+  const detach = (): void => {
     for (const signal of settled.signals) process.off(signal, onSignal);
     others.close();
-    if (closer instanceof ServerCloser || closer instanceof FrameworkServers) closer.release();
+    if (closer instanceof ServerCloser || closer instanceof FrameworkServers) closer.detach();
   };
   // A shutdown closes the node itself, and goes on after that.
   void whenStarted(given, "drainOnSignal", ({ closed }) => {
-    void closed.then(() => isLeaving || release());
+    void closed.then(() => isLeaving || detach());
   });
-  return release;
+  return detach;
 }
 
 function isOptions(value: unknown): value is DrainOnSignalOptions {
@@ -229,7 +229,7 @@ async function leave(
     const clients = delayedMs > 0 ? "all" : "connected";
     await serveRequests(mesh, () => closer.mayHaveRequests?.(clients) === true, forRequestsMs);
   }
-  const hooks = others.release((error) =>
+  const hooks = others.passOn((error) =>
     say(logLine("SM_SIGNAL_LISTENER_FAILED", { reason: String(error) })),
   );
   // A listener can begin its delay after other promises, as Nest's does.

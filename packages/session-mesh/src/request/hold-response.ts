@@ -164,7 +164,7 @@ class ResponseHold {
     this.#waits += 1;
     const done = (): void => {
       this.#waits -= 1;
-      if (this.#waits === 0) this.#release();
+      if (this.#waits === 0) this.#resume();
     };
     // Node threw what the handler should have seen, such as a wrong Content-Length.
     settled.then(done).catch((error: Error) => this.#res.destroy(error));
@@ -175,7 +175,7 @@ class ResponseHold {
     else this.#answer = verdict.answer;
   }
 
-  #release(): void {
+  #resume(): void {
     this.#allowClose?.();
     this.#allowClose = undefined;
     unshadow(this.#res);

@@ -85,15 +85,15 @@ class SocketGate {
       else this.#refuse(isHead ? substitute : undefined, done);
     };
     const waiting = this.#isClosing ? undefined : this.#rules.waitFor(isHead);
-    if (waiting) void waiting.then(() => this.#release());
-    else this.#release();
+    if (waiting) void waiting.then(() => this.#resume());
+    else this.#resume();
   }
 
   #substitute(): string | undefined {
     return this.#rules.substitute(this.#isClosing && !this.#res.writableEnded);
   }
 
-  #release(): void {
+  #resume(): void {
     const held = this.#held;
     this.#held = undefined;
     held?.();
@@ -119,7 +119,7 @@ class SocketGate {
   #flush(): void {
     this.#isClosing = true;
     if (this.#res.headersSent && this.#substitute() !== undefined) this.#res.flushHeaders();
-    this.#release();
+    this.#resume();
     while (this.#socket.writableCorked > 0) this.#socket.uncork();
   }
 }

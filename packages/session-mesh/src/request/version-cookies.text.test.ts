@@ -53,7 +53,7 @@ describe("a version cookie", () => {
     );
   });
 
-  test.each(["A--A", "----", "-0xA"])("has dots in %s, which earlier releases skip", (text) => {
+  test.each(["A--A", "----", "-0xA"])("has dots in %s, which earlier versions skip", (text) => {
     const revisions = [writerWith(text), 1];
     const value = encodeRevisions(revisions, ID, SECRETS) as string;
     expect(value).not.toMatch(/--|\b0x/i);
@@ -65,7 +65,7 @@ describe("a version cookie", () => {
     }
   });
 
-  test("is left out if escaping it for firewalls makes it too long for earlier releases", () => {
+  test("is left out if escaping it for firewalls makes it too long for earlier versions", () => {
     const rest = [300, 2 ** 50, 300, 2 ** 51, 300];
     expect(encodeRevisions([writerWith("A-A-"), ...rest], ID, SECRETS)).toHaveLength(50);
     expect(encodeRevisions([writerWith("A--A"), ...rest], ID, SECRETS)).toBeUndefined();

@@ -41,9 +41,9 @@ export class FrameworkServers {
   }
 
   /** Stops watching. */
-  release(): void {
+  detach(): void {
     unsubscribe(CHANNEL, this.#onRequest);
-    for (const closer of this.#closers.values()) closer.release();
+    for (const closer of this.#closers.values()) closer.detach();
   }
 
   /** Comes before the server's own event, so a new closer sees this request too. */

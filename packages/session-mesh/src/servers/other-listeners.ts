@@ -31,7 +31,7 @@ export class OtherListeners {
   readonly #signals: readonly string[];
   readonly #process: NodeJS.EventEmitter = process;
   #held: (() => unknown)[] | undefined;
-  /** Resolves when the released listeners want the process to end. */
+  /** Resolves when the signalled listeners want the process to end. */
   #ended: Promise<void> | undefined;
   #hasEnded = false;
   readonly #work = new StartedWork();
@@ -52,7 +52,7 @@ export class OtherListeners {
    * Passes the held signal to the other listeners. Resolves when their promises have settled, or
    * they exit.
    */
-  async release(onError: (error: unknown) => void): Promise<void> {
+  async passOn(onError: (error: unknown) => void): Promise<void> {
     const held = this.#held?.splice(0) ?? [];
     if (held.length === 0) return;
     this.#ended = new Promise<void>((resolve) => this.#deferExit(resolve)).then(() => {
@@ -64,13 +64,13 @@ export class OtherListeners {
     await Promise.race([Promise.all(running), this.#ended]);
   }
 
-  /** Whether released listeners have work left, and have not asked to end the process. */
+  /** Whether signalled listeners have work left, and have not asked to end the process. */
   get isWorking(): boolean {
     return !this.#hasEnded && this.#work.isPending;
   }
 
   /**
-   * Whether a released listener may be in a delay of its own, as Terminus is while the app's health
+   * Whether a signalled listener may be in a delay of its own, as Terminus is while the app's health
    * route answers 503. Other work does not count, because it may close what requests need.
    */
   get isDelaying(): boolean {
@@ -78,7 +78,7 @@ export class OtherListeners {
   }
 
   /**
-   * Waits until released listeners end the process, or it has nothing left to do. After `graceMs`,
+   * Waits until signalled listeners end the process, or it has nothing left to do. After `graceMs`,
    * it waits only for work that they began. Returns false if some is left after `deadlineMs`.
    */
   async awaitWork(graceMs: Millis, deadlineMs: Millis): Promise<boolean> {

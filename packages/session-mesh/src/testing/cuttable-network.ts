@@ -56,7 +56,7 @@ export class CuttableNetwork {
   stall(addresses: readonly string[]): void {
     const side = Symbol();
     for (const address of addresses) this.#sides.set(address, side);
-    this.#release();
+    this.#deliverWaiting();
   }
 
   /** Like `stall`, but the connections to other sides close, and waiting frames are lost. */
@@ -73,19 +73,23 @@ export class CuttableNetwork {
   /** Returns these addresses, or all, to the common side. */
   heal(addresses: Iterable<string> = this.#sides.keys()): void {
     for (const address of addresses) this.#sides.delete(address);
-    this.#release();
+    this.#deliverWaiting();
   }
 
   /** Resolves when the frames on their way have arrived, and so have the answers to them. */
   async delivered(): Promise<void> {
-    for (let iteration = 0, quiet = 0; quiet < QUIET_ITERATIONS && iteration < ITERATIONS_MAX; iteration += 1) {
+    for (
+      let iteration = 0, quiet = 0;
+      quiet < QUIET_ITERATIONS && iteration < ITERATIONS_MAX;
+      iteration += 1
+    ) {
       const before = this.#eventCount;
       await nextIteration();
       quiet = this.#eventCount === before ? quiet + 1 : 0;
     }
   }
 
-  #release(): void {
+  #deliverWaiting(): void {
     for (const { address, connection, listener, waiting } of this.#ends) {
       if (!this.reaches(address, connection.remote)) continue;
       for (const frame of waiting.splice(0)) listener.received(frame);

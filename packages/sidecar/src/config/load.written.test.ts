@@ -66,7 +66,7 @@ describe("secrets", () => {
     [`"${KEY}"`, [`"${KEY}"`, KEY]],
     [`'${KEY}'\r`, [`'${KEY}'\r`, KEY]],
     [`"${KEY},${OTHER}"`, [`"${KEY}`, `${OTHER}"`, `${KEY},${OTHER}`, KEY, OTHER]],
-  ])("the variable %j counts as each release read it", (SECRET, expected) => {
+  ])("the variable %j counts as each version read it", (SECRET, expected) => {
     expect(secretsOf(fromVariables({ SECRET }))).toEqual(expected);
   });
 

@@ -76,7 +76,7 @@ test.each([
 ])("P3: a server that gives up lease $previous hears of $reported", ({ previous, reported }) => {
   const { leases, ended, change, grant } = start();
   grant(1, 7);
-  leases.release("s" as SessionId, { port: 1, number: 8, previous });
+  leases.endPrevious("s" as SessionId, { port: 1, number: 8, previous });
   change("s");
   expect(ended(1)).toEqual(reported);
 });

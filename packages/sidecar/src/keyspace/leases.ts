@@ -109,7 +109,7 @@ export class Leases {
   }
 
   /** Ends the caller's previous lease without a signal, before it changes the session itself. */
-  release(session: SessionId, { port, previous }: LeaseRequest): void {
+  endPrevious(session: SessionId, { port, previous }: LeaseRequest): void {
     const lease = this.#watchers.get(port)?.leases.get(session);
     if (lease?.number === previous) lease.untilMs = 0;
   }

@@ -148,7 +148,7 @@ export class ManagerSessions {
   /** Reads a session. Asks the peers only if it is missing, or may be out of date. */
   load(id: KeyId, load: Load): Loaded | Promise<Loaded> {
     const key = this.#applyStoredLogouts(this.#keys.sessionKey(id));
-    if (load.lease) this.leases.release(key.session, load.lease);
+    if (load.lease) this.leases.endPrevious(key.session, load.lease);
     if (key.isLive && namedVersionOf(key) !== load.version) this.logins.indexIfMissing(key);
     const opened = key.isLive ? this.#open(key, load.versionCookies) : undefined;
     if (opened && !opened.mustAsk) return this.#loadLive(key, load, opened);
@@ -231,7 +231,7 @@ export class ManagerSessions {
   /** Writes a session, and waits for the acknowledgements. */
   async save(id: KeyId, save: Save): Promise<Saved> {
     const key = this.#applyStoredLogouts(this.#keys.sessionKey(id));
-    if (save.lease) this.leases.release(key.session, save.lease);
+    if (save.lease) this.leases.endPrevious(key.session, save.lease);
     if (save.mode !== "create" && !key.copy) {
       await key.ask();
       if (this.#reread(key).wasDestroyed) return { status: "gone", ...NOT_WRITTEN };

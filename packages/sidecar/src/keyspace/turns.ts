@@ -9,7 +9,7 @@ import type { Millis } from "session-mesh";
 import { SealedParts } from "./exclusive/sealed-parts.js";
 import type { MeshKeys } from "./mesh-keys.js";
 
-export type Release = Awaited<ReturnType<MeshKeys["records"]["recalls"]["release"]>>;
+export type RecallAnswer = Awaited<ReturnType<MeshKeys["records"]["recalls"]["release"]>>;
 
 /** A Tomcat that has left this many recalls unread is disconnected, and so loses all its turns. */
 const UNREAD_MAX = 10_000;
@@ -34,7 +34,7 @@ interface Listener {
   /** How long the application's requests wait for others. */
   readonly waitMs: Millis;
   /** For each open recall, the function that settles it. */
-  readonly recalls: Map<number, (how: Release) => void>;
+  readonly recalls: Map<number, (how: RecallAnswer) => void>;
   questionCount: number;
   /** How many recalls were sent since the Tomcat's last answer. */
   unreadCount: number;
@@ -103,7 +103,7 @@ export class Turns {
   }
 
   /** Without `how`, the Tomcat is still busy. */
-  answer(clientId: number, number: number, how?: Release): void {
+  answer(clientId: number, number: number, how?: RecallAnswer): void {
     const listener = this.#listeners.get(clientId);
     if (!listener) return;
     clearTimeout(listener.silence);
@@ -112,7 +112,7 @@ export class Turns {
     if (how) listener.recalls.get(number)?.(how);
   }
 
-  async #onRecall(subject: Uint8Array): Promise<Release> {
+  async #onRecall(subject: Uint8Array): Promise<RecallAnswer> {
     if (subject.length === 0) {
       for (const { client } of this.#listeners.values()) client.push("FORGET");
       return "unused";
@@ -133,7 +133,7 @@ export class Turns {
     waitMs: Millis,
     note: string,
     asker?: Listener,
-  ): Promise<Release> {
+  ): Promise<RecallAnswer> {
     const others = [...this.#listeners.values()].filter(
       (each) => each !== asker && each.group === group,
     );
@@ -141,7 +141,7 @@ export class Turns {
     return (["overdue", "used"] as const).find((how) => answers.includes(how)) ?? "unused";
   }
 
-  #recall(listener: Listener, waitMs: Millis, note: string): Promise<Release> {
+  #recall(listener: Listener, waitMs: Millis, note: string): Promise<RecallAnswer> {
     const { client, recalls } = listener;
     const number = ++this.#lastNumber;
     client.push(`RECALL ${number} ${note}`);
@@ -149,7 +149,7 @@ export class Turns {
     if (listener.unreadCount > UNREAD_MAX) client.destroy();
     return new Promise((resolve) => {
       const deadline = setTimeout(() => settle("overdue"), waitMs).unref();
-      const settle = (how: Release): void => {
+      const settle = (how: RecallAnswer): void => {
         clearTimeout(deadline);
         recalls.delete(number);
         if (how === "overdue") client.push(`OVERDUE ${number}`);

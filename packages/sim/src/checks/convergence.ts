@@ -162,7 +162,7 @@ export class Copies {
     if (result.status !== "found") return;
     const { createdAtMs, absoluteExpiresAtMs, idleMs, revisions, fields } = described;
     const sorted = [...fields].sort(([a], [b]) => (a < b ? -1 : 1));
-    // The replica of an earlier release states none, and has no renewal that waits.
+    // The replica of an earlier version states none, and has no renewal that waits.
     const times = [createdAtMs, expiresAtMs ?? described.expiresAtMs, absoluteExpiresAtMs, idleMs];
     const text = `${canonical(result.value)} ${times.join()} ${revisions.join()} ${JSON.stringify(sorted)}`;
     const key = `${session} ${digest}`;

@@ -45,7 +45,7 @@ export class RunningRequest {
     const [run, id, footprint] = [this.#run, this.#id, this.#footprint];
     const { base, value } = this.#snapshot;
     if (!run.isAlive) return { status: "gone" };
-    // The replica of an earlier release has no rule.
+    // The replica of an earlier version has no rule.
     if (!(run.replica instanceof Replica)) {
       const operations = (run.dialect?.diff ?? diff)(base, value, LIMITS);
       return run.input((replica) => replica.commit(id, { operations }));

@@ -97,7 +97,7 @@ export class Shop {
   }
 
   /** The session may expire now. */
-  release(session: string): void {
+  letExpire(session: string): void {
     this.#live.delete(session);
   }
 

@@ -157,7 +157,7 @@ class Year {
     }
     mesh.heal().run("15s");
     for (const node of mesh.cluster.names) shop.check(node);
-    shop.release(session);
+    shop.letExpire(session);
   }
 
   /** A node starts alone with a clock that is two days ahead, and writes before that is corrected. */
@@ -170,7 +170,7 @@ class Year {
     mesh.run("1s").clock(node, "0s").run("12s");
     mesh.that(`${node} is ready once its clock is right`, mesh.isReady(node));
     for (const each of mesh.cluster.names) shop.check(each);
-    shop.release(`early ${day}`);
+    shop.letExpire(`early ${day}`);
   }
 
   #report(day: number): DayReport {

@@ -31,7 +31,7 @@ export async function inspectUpgrade(): Promise<UpgradeFacts> {
   const jars = join(STAGE, "jars");
   runCommand(programOf("next"), ["tomcat-jar", jars]);
   const hasJar = (base: string): boolean => {
-    const name = `session-mesh-tomcat${findVersion(base).release}.jar`;
+    const name = `session-mesh-tomcat${findVersion(base).line}.jar`;
     const jar = join(jars, name);
     return existsSync(jar) && hasContent(join(base, "lib", name), readFileSync(jar));
   };

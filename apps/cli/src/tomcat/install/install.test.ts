@@ -221,8 +221,8 @@ describe("Tomcat's version", () => {
     ["9.0.48.0", "9"],
     ["10.1.34.0", "10"],
     ["11.0.2.0", "10"],
-  ])("%s gets the jar for %s", (number, release) => {
-    expect(findVersion(withJar(number)).release).toBe(release);
+  ])("%s gets the jar for %s", (number, line) => {
+    expect(findVersion(withJar(number)).line).toBe(line);
   });
 
   test.each(["8.5.100.0", "9.0.46.0", "10.0.27.0"])("%s is refused", (number) => {
@@ -231,7 +231,7 @@ describe("Tomcat's version", () => {
 
   test("comes from web.xml if the jar hides it", () => {
     const base = withJar("", { "conf/web.xml": '<?xml version="1.0"?><web-app\n  version="4.0">' });
-    expect(findVersion(base)).toEqual({ version: "9.0", release: "9" });
+    expect(findVersion(base)).toEqual({ version: "9.0", line: "9" });
   });
 });
 

@@ -195,7 +195,7 @@ async function whileStopped(
   if (!first) return edit();
   if (!flags.restart) throw setupError("SM_SETUP_TOMCAT_RUNS", { pid: first.pid });
   await flags.beforeStop?.(base);
-  const { signal, release } = catchInterrupts();
+  const { signal, restore } = catchInterrupts();
   const start = await around(() => {
     signal.addEventListener("abort", () => say("Going on until Tomcat has been started again."));
     return stopTomcat(running);
@@ -208,7 +208,7 @@ async function whileStopped(
   } finally {
     start();
     say("Started Tomcat");
-    release();
+    restore();
   }
 }
 

@@ -47,7 +47,7 @@ function difference(jar: string, version: string, install: string): string {
 
 const isVersion = (text: string): boolean => /^\d+\.\d+\.\d+[\w.+-]*$/.test(text);
 
-/** A release comes after its prereleases, such as 1.0.0-rc.1. */
+/** A version comes after its prereleases, such as 1.0.0-rc.1. */
 function isOlder(version: string, than: string): boolean {
   const sortable = (text: string): string => (text.includes("-") ? text : `${text}-zz`);
   return sortable(version).localeCompare(sortable(than), "en", { numeric: true }) < 0;

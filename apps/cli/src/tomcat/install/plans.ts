@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import type { RedisConfig } from "@session-mesh/sidecar";
-import { placeJars, type TomcatRelease, TOMCATS } from "@session-mesh/tomcat";
+import { placeJars, type TomcatLine, TOMCATS } from "@session-mesh/tomcat";
 import {
   type Access,
   accessOf,
@@ -45,7 +45,7 @@ const EMPTY_CONTEXT = '<?xml version="1.0" encoding="UTF-8"?>\n<Context>\n</Cont
 const OPEN: Access = { uid: 0, gid: 0, mode: 0o644 };
 
 interface TomcatFiles extends Record<"context" | "server" | "backup" | "key" | "password", string> {
-  jar(release: TomcatRelease): string;
+  jar(line: TomcatLine): string;
 }
 
 /** Throws if a link that does not belong to root leads to any of them. */
@@ -57,7 +57,7 @@ export function filesOf(base: string): TomcatFiles {
     backup: `${context}.before-session-mesh`,
     key: keyFileOfTomcat(base),
     password: join(base, SECRET_PATHS.passwordFile),
-    jar: (release: TomcatRelease): string => join(base, `lib/session-mesh-tomcat${release}.jar`),
+    jar: (line: TomcatLine): string => join(base, `lib/session-mesh-tomcat${line}.jar`),
   };
   for (const file of [files.backup, files.key, files.password, ...TOMCATS.map(files.jar)]) {
     resolveRootLinks(file);
@@ -90,7 +90,7 @@ export interface InstallPlan {
 
 /** `secret` is the access that lets Tomcat read a key. */
 export function planInstall(base: string, redis: RedisConfig, secret: Access): InstallPlan {
-  const { release } = findVersion(base);
+  const { line } = findVersion(base);
   const files = filesOf(base);
   const passwordFile =
     redis.password === undefined ? {} : { passwordFile: SECRET_PATHS.passwordFile };
@@ -106,7 +106,7 @@ export function planInstall(base: string, redis: RedisConfig, secret: Access): I
   const after = withManager(before, files.context, manager);
   const isFirst = after !== before;
   const unit = findUnit(base);
-  const jarFile = files.jar(release);
+  const jarFile = files.jar(line);
   const jar = readJar(basename(jarFile));
   const key = new KeyCopy(files.key);
   const password = redis.password === undefined ? undefined : `${redis.password}\n`;
@@ -129,7 +129,7 @@ export function planInstall(base: string, redis: RedisConfig, secret: Access): I
     writeJar(changes) {
       changes.folder(join(base, "lib"), { ...OPEN, mode: 0o755 });
       changes.write(jarFile, jar, OPEN);
-      for (const other of TOMCATS) if (other !== release) changes.remove(files.jar(other));
+      for (const other of TOMCATS) if (other !== line) changes.remove(files.jar(other));
     },
     writeSecrets(changes) {
       key.write(changes, secret);

@@ -73,7 +73,7 @@ async function survey(
   if (inFiles.length > 0 && areConnected) throw setupError("SM_SURVEY_CONNECTED", {});
 
   lock(tomcat.base);
-  const jar = readJar(`session-mesh-tomcat${findVersion(tomcat.base).release}.jar`);
+  const jar = readJar(`session-mesh-tomcat${findVersion(tomcat.base).line}.jar`);
   const keeper = new Keeper(tomcat, cannotSurvey);
   if (!flags.json)
     say(`Waiting up to ${WAIT_SECONDS} s for the Tomcat in ${tomcat.base} to begin the survey`);

@@ -38,7 +38,7 @@ export async function withAgent<Result>(
   },
 ): Promise<Result> {
   lock(tomcat.base);
-  const jar = readJar(`session-mesh-tomcat${findVersion(tomcat.base).release}.jar`);
+  const jar = readJar(`session-mesh-tomcat${findVersion(tomcat.base).line}.jar`);
   const keeper = new Keeper(tomcat, failure, { mustAttach: true });
   try {
     const running = await keeper.deploy(jar, WAIT_SECONDS, new AbortController().signal);

@@ -1,7 +1,7 @@
 /** Finds a Tomcat on this machine: its directory, its version and its user. */
 import { existsSync, lstatSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import type { TomcatRelease } from "@session-mesh/tomcat";
+import type { TomcatLine } from "@session-mesh/tomcat";
 import { type Access, accessOf } from "../../host/changes.js";
 import { setupError } from "../../host/setup-error.js";
 import { findAccount } from "../../host/system.js";
@@ -90,7 +90,7 @@ function basesServedBy(directory: string, known: readonly Known[]): string[] {
 const TOMCAT9_PATCH_MIN = 48;
 
 /** Throws if the Manager does not support this Tomcat. */
-export function findVersion(base: string): { version: string; release: TomcatRelease } {
+export function findVersion(base: string): { version: string; line: TomcatLine } {
   const running = knownTomcats().find((each) => each.base === base);
   const homes = [base, running?.home, process.env["CATALINA_HOME"], `/usr/share/${basename(base)}`];
   const jar = homes
@@ -98,8 +98,8 @@ export function findVersion(base: string): { version: string; release: TomcatRel
     .find(existsSync);
   const version = (jar && versionOfJar(jar)) ?? versionOfDefaults(base);
   const [major = 0, minor = 0, patch = Infinity] = version.split(".").map(Number);
-  if (major === 9 && patch >= TOMCAT9_PATCH_MIN) return { version, release: "9" };
-  if (major > 10 || (major === 10 && minor > 0)) return { version, release: "10" };
+  if (major === 9 && patch >= TOMCAT9_PATCH_MIN) return { version, line: "9" };
+  if (major > 10 || (major === 10 && minor > 0)) return { version, line: "10" };
   throw setupError("SM_SETUP_TOMCAT_VERSION", { base, version });
 }
 

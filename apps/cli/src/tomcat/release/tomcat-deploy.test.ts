@@ -61,7 +61,7 @@ test.each<[string, Situation, RegExp]>([
   for (const file of ["webapps/shop.war", war]) write(join(base, file), warOf("first"));
   const interrupt = new AbortController();
   if (interruptMs) setTimeout(() => interrupt.abort(), interruptMs);
-  vi.mocked(catchInterrupts).mockReturnValue({ signal: interrupt.signal, release: () => {} });
+  vi.mocked(catchInterrupts).mockReturnValue({ signal: interrupt.signal, restore: () => {} });
   const startMs = Date.now();
   const appBase = join(base, "webapps");
   const report = { prefix: "", host: "h", appBase, xmlBase: base, connectors: [BOUND] };

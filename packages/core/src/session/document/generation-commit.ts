@@ -35,7 +35,7 @@ export type GenerationChange =
   | { readonly kind: "begin"; readonly endsEarlier: boolean }
   | { readonly kind: "delete"; readonly keptUntilMs: Millis }
   /** Lets the record of a deletion expire now, instead of at its `keptUntilMs`. */
-  | { readonly kind: "release" };
+  | { readonly kind: "expire" };
 
 /** The parts of a commit that `rewriteForGeneration` rewrites. */
 export interface Writes {

@@ -325,7 +325,7 @@ class MemcachedConnection {
     });
   }
 
-  /** Releases a reply once the keyspace has its result, or replaces it with the refusal. */
+  /** Sends a reply once the keyspace has its result, or replaces it with the refusal. */
   #take(outcome: Outcome, slot: Slot, refuse: FailureEncoder): void {
     const takeLater = (pending: Promise<Reply | Deferred>): Promise<void> =>
       pending

@@ -425,7 +425,7 @@ export class Connection {
 
   #resume(): void {
     if (this.#socket.destroyed) return;
-    this.#replies.release();
+    this.#replies.sendReady();
     if (this.#socket.isPaused() && !this.#isBlocked) this.#socket.resume();
     this.#run();
   }

@@ -50,12 +50,12 @@ test("replies leave in the order of their commands, whichever is ready first", a
   expect(taken()).toBe(":1\r\n");
   fourth.resolve(integer(4));
   await settled();
-  queue.release();
+  queue.sendReady();
   expect(taken()).toBe("");
   expect(queue.length).toBe(3);
   second.resolve(integer(2));
   await settled();
-  queue.release();
+  queue.sendReady();
   expect(taken()).toBe(":2\r\n:3\r\n:4\r\n");
   expect(queue.length).toBe(0);
 });
@@ -76,7 +76,7 @@ test("a command that has not taken effect yet blocks the next one", async () => 
   reply.resolve(integer(1));
   await settled();
   expect(told).toEqual(["effect", "ready"]);
-  queue.release();
+  queue.sendReady();
   expect(taken()).toBe(":1\r\n");
 });
 
@@ -88,7 +88,7 @@ test("a command that fails is answered with an error, early or late", async () =
   early.reject("broken");
   late.reject("broken too");
   await settled();
-  queue.release();
+  queue.sendReady();
   expect(taken()).toBe("-ERR early: broken\r\n-ERR late: broken too\r\n");
   expect(told.filter((word) => word === "error")).toHaveLength(2);
 });
@@ -100,7 +100,7 @@ test("each reply has the protocol of its command", async () => {
   queue.add({ kind: "null" }, 3);
   first.resolve({ kind: "null" });
   await settled();
-  queue.release();
+  queue.sendReady();
   expect(taken()).toBe("$-1\r\n_\r\n");
 });
 
@@ -112,7 +112,7 @@ test("the queue counts ready replies until they are sent", async () => {
   expect(queue.heldBytes).toBe(1_004);
   first.resolve(integer(1));
   await settled();
-  queue.release();
+  queue.sendReady();
   expect(queue.heldBytes).toBe(0);
 });
 
@@ -124,7 +124,7 @@ test("long lists leave in parts, and the next reply follows them", async () => {
   const parts = [taken()];
   for (let iteration = 0; iteration < 100 && queue.length > 0; iteration++) {
     await settled();
-    if (told.pop() === "ready") queue.release();
+    if (told.pop() === "ready") queue.sendReady();
     parts.push(taken());
   }
   expect([queue.length, queue.heldBytes]).toEqual([0, 0]);

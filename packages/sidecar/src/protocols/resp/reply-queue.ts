@@ -17,7 +17,7 @@ interface ReplySlot {
 
 export interface ReplyQueueOptions {
   readonly encoder: ReplyEncoder;
-  /** A pending reply is ready. The owner should call `release` soon. */
+  /** A pending reply is ready. The owner should call `sendReady` soon. */
   onReady(): void;
   /** A pending command has taken effect, so the next command may start. */
   onEffect(): void;
@@ -76,12 +76,12 @@ export class ReplyQueue {
       this.#options.encoder.write(reply, protocol);
     } else {
       this.#settle(reply, this.#reserve(protocol, ""));
-      if (this.length === 1) this.release();
+      if (this.length === 1) this.sendReady();
     }
   }
 
   /** Passes replies to the encoder, up to the first pending one. */
-  release(): void {
+  sendReady(): void {
     for (;;) {
       const place = this.#places[this.#first];
       if (place?.reply === undefined) break;

@@ -9,7 +9,7 @@
  *     later +GO number overdue version
  */
 import { keyIdOf } from "../../../keyspace/key.js";
-import type { Release } from "../../../keyspace/turns.js";
+import type { RecallAnswer } from "../../../keyspace/turns.js";
 import { error, OK, type Reply, SYNTAX_ERROR } from "../../reply.js";
 import { type Command, command } from "../command.js";
 import type { Connection } from "../connection.js";
@@ -39,7 +39,7 @@ function ask(args: readonly Buffer[], connection: Connection): Reply {
   return asking ? OK : error("ERR send MESH.LISTEN first");
 }
 
-function answer(how?: Release): Command<Connection>["run"] {
+function answer(how?: RecallAnswer): Command<Connection>["run"] {
   return (args, { keyspace, clientId }) => {
     const number = parseNatural(args[1]);
     if (number === undefined) return SYNTAX_ERROR;

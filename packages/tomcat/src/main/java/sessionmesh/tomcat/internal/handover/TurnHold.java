@@ -10,7 +10,7 @@ import sessionmesh.tomcat.internal.attribute.SessionAccess.Requester;
  * <pre>
  *   free ── onThreadEntered ──▶ needs the turn ── takeRequest ──▶ waits or holds
  *    ▲                                                                  │
- *    └──────────────────────────── release ─────────────────────────────┘
+ *    └────────────────────────────── end ───────────────────────────────┘
  * </pre>
  */
 public final class TurnHold implements SessionAccess.Hold {
@@ -20,7 +20,7 @@ public final class TurnHold implements SessionAccess.Hold {
   private final AtomicReference<Requester> needsTurn = new AtomicReference<>();
 
   /** Ends the request's hold on the session. Null while it has none. */
-  private final AtomicReference<Runnable> onRelease = new AtomicReference<>();
+  private final AtomicReference<Runnable> onEnd = new AtomicReference<>();
 
   /** Returns the hold of a request's access. An anonymous access has none. */
   public static TurnHold of(SessionAccess access) {
@@ -30,7 +30,7 @@ public final class TurnHold implements SessionAccess.Hold {
   @Override
   public void onThreadEntered(Requester request, boolean mayHold) {
     this.mayHold = mayHold;
-    if (onRelease.get() == null) needsTurn.set(request);
+    if (onEnd.get() == null) needsTurn.set(request);
   }
 
   /** Whether the request is still on the thread that got the session, and is no stream. */
@@ -55,14 +55,14 @@ public final class TurnHold implements SessionAccess.Hold {
 
   /** The request has begun to wait for the turn or to hold it, and {@code end} undoes that. */
   void onBegun(Runnable end) {
-    onRelease.set(end);
+    onEnd.set(end);
   }
 
   /** Ends the request's hold on the session. Its changes so far must have been saved. */
   @Override
-  public void release() {
+  public void end() {
     mayHold = false;
-    Runnable task = onRelease.getAndSet(null);
+    Runnable task = onEnd.getAndSet(null);
     if (task != null) task.run();
   }
 }

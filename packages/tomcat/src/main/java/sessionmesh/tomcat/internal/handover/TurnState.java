@@ -175,7 +175,7 @@ class TurnState<R, C> {
     return !holders.isEmpty() && !deferred.isEmpty();
   }
 
-  List<C> release(R request) {
+  List<C> leave(R request) {
     return holders.remove(request) ? yieldWherePossible() : Collections.emptyList();
   }
 

@@ -108,7 +108,7 @@ public final class FailureResponse {
    */
   void beforeClose(ActionHook protocol) {
     if (error == null) return;
-    // Flush explicitly: after an upgrade, early Tomcat 9 releases flush only a 101 response.
+    // Flush explicitly: after an upgrade, early versions of Tomcat 9 flush only a 101 response.
     protocol.action(ActionCode.CLIENT_FLUSH, null);
     if (response.getStatus() >= 400 || !response.containsHeader("Transfer-Encoding")) return;
     protocol.action(ActionCode.CLOSE_NOW, null);

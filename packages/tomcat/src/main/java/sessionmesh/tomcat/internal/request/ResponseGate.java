@@ -31,7 +31,7 @@ import sessionmesh.tomcat.internal.attribute.SessionAccess;
  * sends nothing. Otherwise it returns when the sidecar has the peers' acknowledgements, or has
  * stopped waiting for them. A failed save turns the response into a {@link FailureResponse}.
  *
- * <p>The request releases its turn after the save, so the next Tomcat finds its changes. It does so
+ * <p>The request gives up its turn after the save, so the next Tomcat finds its changes. It does so
  * when its response begins, or when it leaves its thread. An HTML page holds on a little longer.
  *
  * <p>Nothing here waits for a turn: the request's first use of an attribute has done that. An id
@@ -58,15 +58,15 @@ public final class ResponseGate implements ActionHook {
   private boolean hasApplicationFinished;
 
   /** Whether the response has gone so far that its request may hold no session. */
-  private volatile boolean hasReleased;
+  private volatile boolean haveHoldsEnded;
 
-  private volatile Future<?> releaseTimer;
+  private volatile Future<?> holdTimer;
 
   ResponseGate(Exchange exchange, Request request, Response response) {
     this.exchange = exchange;
     this.request = request;
     this.response = response;
-    hasReleased = response.getCoyoteResponse().isCommitted();
+    haveHoldsEnded = response.getCoyoteResponse().isCommitted();
     ActionHook hook = TomcatFields.installHook(request, this);
     // After a client abort, the previous request's gate may still be installed. Skip it.
     nextHook = hook instanceof ResponseGate ? ((ResponseGate) hook).nextHook : hook;
@@ -75,7 +75,7 @@ public final class ResponseGate implements ActionHook {
   /** Records that the current thread uses the session, until {@link #onThreadLeft}. */
   public SessionAccess onThreadEntered(StoredSession session) {
     SessionAccess access = exchange.accessTo(session);
-    access.onThreadEntered(exchange, hasReleased);
+    access.onThreadEntered(exchange, haveHoldsEnded);
     return access;
   }
 
@@ -103,7 +103,7 @@ public final class ResponseGate implements ActionHook {
   /** An asynchronous request may go on for hours, so it holds no turn without its thread. */
   public void onThreadLeft() {
     exchange.detachThread();
-    releaseSessions();
+    endHolds();
   }
 
   /** Intercepts commit, flush and close, to save the sessions before the client sees a byte. */
@@ -130,7 +130,7 @@ public final class ResponseGate implements ActionHook {
     nextHook.action(code, parameter);
   }
 
-  /** Saves, then releases the turn, and then completes the headers. */
+  /** Saves, then gives up the turn, and then completes the headers. */
   private void beforeSend(ActionCode code) {
     FailureResponse failure = exchange.failure;
     boolean isClose = code == ActionCode.CLOSE;
@@ -144,8 +144,8 @@ public final class ResponseGate implements ActionHook {
       failure.abortResponse(nextHook);
     // A page that has only filled its buffer goes on using the session. A download, and anything
     // that flushes, may last for long and must make nobody wait.
-    if (code == ActionCode.COMMIT && isPage()) releaseLater();
-    else releaseForGood();
+    if (code == ActionCode.COMMIT && isPage()) endHoldsLater();
+    else endHoldsForGood();
     if (response.getCoyoteResponse().isCommitted()) return;
     failure.enforceStatus();
     exchange.cookies.removeUnsafe(exchange.requestSession());
@@ -186,28 +186,28 @@ public final class ResponseGate implements ActionHook {
     }
   }
 
-  private void releaseSessions() {
-    for (SessionAccess each : exchange.copyOfAccesses().values()) each.hold().release();
+  private void endHolds() {
+    for (SessionAccess each : exchange.copyOfAccesses().values()) each.hold().end();
   }
 
-  private void releaseForGood() {
-    if (hasReleased) return;
-    hasReleased = true;
-    if (releaseTimer != null) releaseTimer.cancel(false);
+  private void endHoldsForGood() {
+    if (haveHoldsEnded) return;
+    haveHoldsEnded = true;
+    if (holdTimer != null) holdTimer.cancel(false);
     exchange.copyOfAccesses().values().forEach(SessionAccess::onResponded);
-    releaseSessions();
+    endHolds();
   }
 
   /** A report, a slow client or a call to the own site can make a page last for long too. */
-  private void releaseLater() {
-    if (hasReleased || releaseTimer != null) return;
+  private void endHoldsLater() {
+    if (haveHoldsEnded || holdTimer != null) return;
     try {
       ScheduledExecutorService timers =
           request.getConnector().getService().getServer().getUtilityExecutor();
-      if (timers == null) releaseForGood();
-      else releaseTimer = timers.schedule(this::releaseForGood, PAGE_HOLD_MS, MILLISECONDS);
+      if (timers == null) endHoldsForGood();
+      else holdTimer = timers.schedule(this::endHoldsForGood, PAGE_HOLD_MS, MILLISECONDS);
     } catch (RejectedExecutionException stopped) {
-      releaseForGood();
+      endHoldsForGood();
     }
   }
 

@@ -120,7 +120,7 @@ final class ClosingId {
   void reopen(SessionAccess access) {
     Closure closure = closers.get(access);
     if (closure == null) return;
-    session.content.releaseWritesOf(access);
+    session.content.admitWritesOf(access);
     boolean hasKeptId =
         closure.id.equals(session.getIdInternal()) && session.isLive() && !session.isSuperseded();
     if (hasKeptId && closure.answer.hidesId() && closers.size() == 1)

@@ -233,7 +233,7 @@ final class ThreeTomcats {
     switch (event.kind) {
       case CLICK -> click(tomcat);
       case REQUEST_WAKES -> advance(tomcat, tomcat.requests.get(event.which));
-      case REQUEST_ENDS -> free(tomcat, tomcat.state.release(tomcat.requests.remove(event.which)));
+      case REQUEST_ENDS -> free(tomcat, tomcat.state.leave(tomcat.requests.remove(event.which)));
       case RECALL_ARRIVES -> hear(tomcat, tomcat.recalls.get(event.which));
       case RECALL_IS_OVERDUE -> endOverdue(tomcat, tomcat.recalls.get(event.which));
       case ANSWER_ARRIVES -> answer(tomcat, tomcat.epoch, awaitsPeer(tomcat));
