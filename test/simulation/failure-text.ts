@@ -1,6 +1,6 @@
 /** The report of a failed seed: the promise, time, node, session and a command to repeat it. */
 import type { Override, SeedResult, SwarmOptions } from "@session-mesh/sim";
-import { failureSite } from "../../apps/visualizer/src/model/failure-site.js";
+import { failurePlace } from "../../apps/visualizer/src/model/failure-place.js";
 import { suiteAddress } from "../../apps/visualizer/src/sources/suite-address.js";
 import { descriptionOf } from "./checker-descriptions.js";
 
@@ -38,7 +38,7 @@ function watchText({ seed, failure }: Failed, { override, canary }: RunSettings)
 export function failureText(report: Failed, terms: RunSettings): string {
   const { seed, failure } = report;
   if (!failure) return "";
-  const { node, session } = failureSite(failure);
+  const { node, session } = failurePlace(failure);
   return [
     `FAILED   ${failure.checker}: ${failure.detail}`,
     `  promise  ${descriptionOf(failure.checker) ?? "(see docs/internals/SIMULATOR.md)"}`,

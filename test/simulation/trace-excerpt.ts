@@ -2,7 +2,7 @@
  * The lines of a trace that led to a failure: those of its session, its faults and its machines.
  */
 import type { Override, Report, SwarmOptions } from "@session-mesh/sim";
-import { failureSite } from "../../apps/visualizer/src/model/failure-site.js";
+import { failurePlace } from "../../apps/visualizer/src/model/failure-place.js";
 import type { Simulation } from "./bundle.js";
 
 /** How many lines a report shows. */
@@ -22,7 +22,7 @@ export function traceExcerptOf(
   const lines: string[] = [];
   const report: Report = runSeed(seed, { override, log: (line) => void lines.push(line) });
   if (!report.failure) return [];
-  const { node, session } = failureSite(report.failure);
+  const { node, session } = failurePlace(report.failure);
   const names = session ?? (node === undefined ? "" : `  ${node} `);
   const told = lines.filter((line) => line.includes(names) || FAULT_LINE.test(line));
   return told.slice(-LINES_MAX).map((line) => shortened(line));

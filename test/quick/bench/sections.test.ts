@@ -1,7 +1,7 @@
 /** `npm run bench -- --write` puts saved runs into Benchmarks. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { BENCHMARKS_FILE } from "../../../site/chart/figures.js";
+import { BENCHMARKS_FILE } from "../../../website/chart/figures.js";
 import { EVENTS } from "../../bench/events/events.js";
 import { eventsTable, resultsOf } from "../../bench/events/table.js";
 import type { Anomalies } from "../../bench/events/users.js";

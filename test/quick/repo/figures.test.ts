@@ -9,7 +9,7 @@ import {
   README,
   runsOfCosts,
   withFigures,
-} from "../../../site/chart/figures.js";
+} from "../../../website/chart/figures.js";
 
 const readme = readFileSync(README, "utf8");
 const chart = readFileSync(CHART, "utf8");

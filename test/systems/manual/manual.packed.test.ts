@@ -1,4 +1,4 @@
-/** The manual's site, made in a copy of the sources that has nothing installed, and read in Chromium. */
+/** The manual's website, made in a copy of the sources that has nothing installed, and read in Chromium. */
 import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import express from "express";
@@ -13,7 +13,7 @@ import { SEARCHES } from "./searches.js";
 const TIMEOUT_MS = 900_000;
 const STEP_MS = 90_000;
 
-describe.skipIf(!hasChromium)("the manual's site", { timeout: TIMEOUT_MS }, () => {
+describe.skipIf(!hasChromium)("the manual's website", { timeout: TIMEOUT_MS }, () => {
   const files = pathsByGit() ?? pathsByWalk();
   let copy: ReturnType<typeof scratchDirectory>;
 
@@ -44,7 +44,7 @@ describe.skipIf(!hasChromium)("the manual's site", { timeout: TIMEOUT_MS }, () =
     expect(await build.exited, build.output).toBe(0);
     expect(build.stderr).not.toContain("Error");
     const port = await freePort();
-    const built = express.static(join(copy.path, "site/dist"));
+    const built = express.static(join(copy.path, "website/dist"));
     const server = express().use("/project", built).listen(port, "127.0.0.1");
     whenOver(() => server.close());
     const url = `http://127.0.0.1:${port}/project/`;
@@ -90,7 +90,7 @@ describe.skipIf(!hasChromium)("the manual's site", { timeout: TIMEOUT_MS }, () =
   test("is not built with a dead link or a dead anchor", async () => {
     const links = ["NOWHERE.md", "../../scripts/nowhere.ts", "LIMITS.md#nowhere", "#nowhere"];
     append("docs/reference/GLOSSARY.md", links.map((link) => `\n[dead](${link})\n`).join(""));
-    append("site/search-keywords.ts", 'KEYWORDS["reference/GLOSSARY"] = { gone: "word" };');
+    append("website/search-keywords.ts", 'KEYWORDS["reference/GLOSSARY"] = { gone: "word" };');
     const build = npmRun("docs:build");
     expect(await build.exited, build.output).toBe(1);
     expect(build.output).toContain("search-keywords.ts: reference/GLOSSARY#gone");

@@ -1,6 +1,6 @@
 /** The interactive mesh. A click or a drawn line cuts links, and each node is a button with a menu. */
 import { useMemo, useRef, useState } from "preact/hooks";
-import { failureSite } from "../../../model/failure-site.js";
+import { failurePlace } from "../../../model/failure-place.js";
 import {
   isInTransit,
   type LinkViewModel,
@@ -124,7 +124,7 @@ export function Mesh({ player, inviteAround, path, session }: Properties): preac
 
 /** The node on which a promise is broken, if any. */
 function brokenIn({ violation }: ViewModel): string | undefined {
-  return violation && failureSite(violation).node;
+  return violation && failurePlace(violation).node;
 }
 
 function CutHere({ at, cut }: { readonly at: Point; readonly cut: () => void }) {

@@ -1,6 +1,6 @@
 /** Which session the page shows, and on which nodes. */
 import { useRef, useState } from "preact/hooks";
-import { failureSite } from "../../../model/failure-site.js";
+import { failurePlace } from "../../../model/failure-place.js";
 import type { SessionViewModel } from "../../../model/view-model.js";
 import { firstHeld } from "../../../model/session-scene.js";
 import type { Player } from "../../../player.js";
@@ -42,7 +42,7 @@ export function useSelection(player: Player): Selection {
   }
   const told = subject && player.hashOf(subject);
   const violation = violationOf(player);
-  const broken = violation && failureSite({ detail: violation.text }).session;
+  const broken = violation && failurePlace({ detail: violation.text }).session;
   const isThere =
     player.live !== undefined ||
     viewModel.sessions.has(chosen ?? "") ||

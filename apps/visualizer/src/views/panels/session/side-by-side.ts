@@ -1,5 +1,5 @@
 /** Chooses the copies of a session to show side by side by default: those that may differ. */
-import { failureSite } from "../../../model/failure-site.js";
+import { failurePlace } from "../../../model/failure-place.js";
 import type { Mark, ViewModel } from "../../../model/view-model.js";
 import { upNodes } from "../../../sources/moment.js";
 
@@ -41,7 +41,7 @@ export function liveColumns({ nodes }: ViewModel): readonly string[] {
 
 /** The nodes to show for a violation, starting with those that the checker names. */
 export function around(violation: Mark, viewModel: ViewModel): readonly string[] {
-  const { node } = failureSite({ detail: violation.text });
+  const { node } = failurePlace({ detail: violation.text });
   const names = [...viewModel.nodes.keys()];
   const isNamed = (name: string): boolean => new RegExp(`\\b${name}\\b`).test(violation.text);
   const others = names.filter((name) => name !== node);

@@ -1,7 +1,7 @@
 /** Shows a violation: the promise, the checker's finding, and the events before it. */
 import { hlcToMillis, type Stamp } from "@session-mesh/core";
 import type { Fact } from "../../../model/fact.js";
-import { failureSite } from "../../../model/failure-site.js";
+import { failurePlace } from "../../../model/failure-place.js";
 import type { Mark } from "../../../model/view-model.js";
 import type { Player } from "../../../player.js";
 import { compare } from "./comparison.js";
@@ -55,7 +55,7 @@ export function Violation({ player }: { readonly player: Player }): preact.JSX.E
           Go there
         </button>
       </div>
-      <Trail player={player} session={failureSite({ detail }).session} />
+      <Trail player={player} session={failurePlace({ detail }).session} />
     </section>
   );
 }

@@ -1,4 +1,4 @@
-/** The site's sidebar, from the manual's index: a group for each heading, with the pages below it. */
+/** The website's sidebar, from the manual's index: a group for each heading, with the pages below it. */
 import { posix } from "node:path";
 import { placeOf } from "./pages.js";
 

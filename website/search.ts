@@ -1,11 +1,11 @@
-/** The site's search: what is indexed, and how a query is matched. */
+/** The website's search: what is indexed, and how a query is matched. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { DefaultTheme } from "vitepress";
 import { ROOT } from "../test/kit/sources.js";
 import { KEYWORDS } from "./search-keywords.js";
 
-/** The wording of each log line by its id. It is read as text, because the site needs no build. */
+/** The wording of each log line by its id. It is read as text, because the website needs no build. */
 function logLines(): Map<string, string> {
   const path = "packages/session-mesh/src/messages/log-lines.ts";
   const entries = readFileSync(join(ROOT, path), "utf8").matchAll(

@@ -1,4 +1,4 @@
-/** The manual as a site, for `npm run docs` and `npm run docs:build`. */
+/** The manual as a website, for `npm run docs` and `npm run docs:build`. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { slug } from "github-slugger";
@@ -9,9 +9,9 @@ import { DOWNLOAD, pagesOf } from "../pages.js";
 import { search, sectionsNotIndexed } from "../search.js";
 import { sidebarOf } from "../sidebar.js";
 
-const PAGES = join(ROOT, "site/generated/pages");
+const PAGES = join(ROOT, "website/generated/pages");
 /** The step `docs` of scripts/steps.js builds the visualizer into this folder. */
-const PUBLIC = join(ROOT, "site/generated/public");
+const PUBLIC = join(ROOT, "website/generated/public");
 
 /** Writes only what has changed, so that the server reloads only that. */
 function writePages(): void {
@@ -88,7 +88,7 @@ export default defineConfig({
   themeConfig: {
     nav: [
       { text: "Manual", link: "/docs/" },
-      // With a target, the site's router leaves the link to the browser.
+      // With a target, the website's router leaves the link to the browser.
       { text: "Visualizer", link: "/visualizer/", target: "_self" },
       { text: "Changelog", link: "/CHANGELOG.md" },
     ],
@@ -105,9 +105,9 @@ export default defineConfig({
   buildEnd({ outDir, site }) {
     const dead = [
       ...deadLinksIn(outDir, site.base),
-      ...[...sectionsNotIndexed].map((section) => `site/search-keywords.ts: ${section}`),
+      ...[...sectionsNotIndexed].map((section) => `website/search-keywords.ts: ${section}`),
     ];
     if (dead.length > 0) throw new Error(`Correct these dead links:\n${dead.join("\n")}`);
-    console.log(`The site is in ${outDir}.`);
+    console.log(`The website is in ${outDir}.`);
   },
 });

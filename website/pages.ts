@@ -1,6 +1,6 @@
 /**
- * The pages of the site: the README, the manual, and each file or folder to which they link. A
- * source file gets a page of its own, so that the site needs no host for the repository.
+ * The pages of the website: the README, the manual, and each file or folder to which they link. A
+ * source file gets a page of its own, so that the website needs no host for the repository.
  */
 import { readFileSync } from "node:fs";
 import { posix } from "node:path";
@@ -14,7 +14,7 @@ const UNSEARCHED = "---\nsearch: false\nnext: false\n---\n\n";
 
 const isManual = (path: string): boolean => /^(README|docs\/.*)\.md$/.test(path);
 
-/** Returns the content of each page and image by its path in the site. `files` lie below `root`. */
+/** Returns the content of each page and image by its path in the website. `files` lie below `root`. */
 export function pagesOf(root: string, files: readonly string[]): Map<string, string | Buffer> {
   const pages = new Map<string, string | Buffer>();
   const wanted = new Set(files.filter(isManual));
@@ -25,7 +25,7 @@ export function pagesOf(root: string, files: readonly string[]): Map<string, str
       if (link === undefined) return all;
       const named = posix.join(path, "..", link).replace(/\/$/, "");
       const target = files.includes(`${named}/README.md`) ? `${named}/README.md` : named;
-      // The check of the built site reports this link, together with all other dead ones.
+      // The check of the built website reports this link, together with all other dead ones.
       if (!files.includes(target) && filesIn(target).length === 0) return all;
       wanted.add(target);
       return `](./${posix.relative(posix.dirname(placeOf(path)), placeOf(target))}${anchor})`;
@@ -45,7 +45,7 @@ export function pagesOf(root: string, files: readonly string[]): Map<string, str
   return pages;
 }
 
-/** The path in the site for a path in the repository. */
+/** The path in the website for a path in the repository. */
 export function placeOf(path: string): string {
   // VitePress skips names with a leading dot, reads brackets as a route's parameters, and drops .html.
   const plain = path.replace(/(?<=^|\/)\./g, "dot-").replace(/[^\w./-]|\.(?=html$)/g, "-");

@@ -1,10 +1,10 @@
-/** Checks the links of the built site. VitePress itself checks neither anchors nor the sidebar. */
+/** Checks the links of the built website. VitePress itself checks neither anchors nor the sidebar. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 const ORIGIN = "http://site.invalid";
 
-/** Returns `page: link` for each link without a file or anchor. `base` is the site's path on its host. */
+/** Returns `page: link` for each link without a file or anchor. `base` is the website's path on its host. */
 export function deadLinksIn(folder: string, base: string): string[] {
   const names = readdirSync(folder, { recursive: true, encoding: "utf8" });
   const pages = new Map(
