@@ -1,7 +1,7 @@
 /**
  * Queues messages for a data channel, so that the channel's own buffer stays small. In Node, a
- * channel reports its buffered bytes one event-loop iteration late, and has no event for an emptied buffer. So it
- * gets a few messages in each iteration, and is polled while it is full.
+ * channel reports its buffered bytes one event-loop iteration late, and has no event for an emptied
+ * buffer. So it gets a few messages in each iteration, and is polled while it is full.
  */
 import type { Millis } from "@session-mesh/core";
 import { after, soon } from "../runtime/timers.js";

@@ -200,12 +200,12 @@ class Mutating {
     if (step > 0) return;
     const draft = this.#draft;
     const { menu } = draft;
-    const step = this.#number % 7;
+    const variant = this.#number % 7;
     const isDoubled = new Set(menu?.map(({ id }) => id)).size !== menu?.length;
-    if (!menu) draft.menu = [{ id: "tea" }, { id: step === 0 ? "bun" : "jam" }];
-    else if (isDoubled || step < 4) delete draft.menu;
-    else if (step === 4) menu.push({ id: name });
-    else if (step === 5 && menu.at(-1)?.id !== "tea") menu.pop();
+    if (!menu) draft.menu = [{ id: "tea" }, { id: variant === 0 ? "bun" : "jam" }];
+    else if (isDoubled || variant < 4) delete draft.menu;
+    else if (variant === 4) menu.push({ id: name });
+    else if (variant === 5 && menu.at(-1)?.id !== "tea") menu.pop();
     else if (menu[0]) menu[0].size = this.#number;
   }
 
@@ -223,30 +223,30 @@ class Mutating {
     else scratch[key] = random.pick(values);
   }
 
-  #profile(name: string, step: number): void {
+  #profile(name: string, variant: number): void {
     const draft = this.#draft;
     const { profile } = draft;
-    const optional = `may${step % 3}`;
+    const optional = `may${variant % 3}`;
     const changes = [
-      () => (draft.profile = { id: name, role: step % 2, roles: [name], [optional]: { name } }),
-      () => ((draft.profile ??= {})[optional] = { name, turn: step }),
+      () => (draft.profile = { id: name, role: variant % 2, roles: [name], [optional]: { name } }),
+      () => ((draft.profile ??= {})[optional] = { name, turn: variant }),
       () => (draft.profile = { ...profile, id: name }),
       () => Array.isArray(profile?.["roles"]) && profile["roles"].push(name),
       () => (draft.profile = { id: name, role: 0 }),
       () => profile && (profile["roles"] = [name]),
       () => delete draft.profile,
     ];
-    changes[step % changes.length]?.();
+    changes[variant % changes.length]?.();
   }
 
-  #group(name: string, step: number): void {
+  #group(name: string, variant: number): void {
     const draft = this.#draft;
-    if (step % 5 === 0) draft.coupon = { [name]: 1 };
-    else if (step % 5 === 1) delete draft.coupon;
+    if (variant % 5 === 0) draft.coupon = { [name]: 1 };
+    else if (variant % 5 === 1) delete draft.coupon;
     else {
       const basket = (draft.basket ??= []);
       if (basket.push(name) > THINGS_MAX) basket.shift();
-      draft.total = step;
+      draft.total = variant;
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * Replies to bytes, RESP2 or RESP3, gathered so that all replies of one event-loop iteration leave in one write.
+ * Replies to bytes, RESP2 or RESP3, gathered into one write for each event-loop iteration.
  */
 import type { Writable } from "node:stream";
 import type { Protocol, Reply } from "../reply.js";
