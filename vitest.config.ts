@@ -53,7 +53,7 @@ function inRealTime(test: TestProjectInlineConfiguration["test"]): TestProjectIn
       ],
       // After the simulations, which use every core.
       sequence: { groupOrder: 1 },
-      // The gate's longest file waits for most of the run, so it gets a worker of its own.
+      // The gate's longest file mostly waits, so it gets a worker of its own.
       ...(run === "gate" && { maxWorkers: WORKERS + 1 }),
       ...test,
     },
@@ -120,7 +120,12 @@ export default defineConfig({
         include: [INSTALLED],
         globalSetup: ["test/kit/packed/packing.ts"],
       }),
-      inRealTime({ name: "packed", include: [PACKED], sequence: { groupOrder: 2 } }),
+      // The gate has one such file, which would leave a core idle.
+      inRealTime({
+        name: "packed",
+        include: [PACKED],
+        sequence: { groupOrder: run === "gate" ? 1 : 2 },
+      }),
       inRealTime({ name: "alone", include: [ALONE], maxWorkers: 1, sequence: { groupOrder: 3 } }),
     ],
   },

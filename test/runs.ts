@@ -33,54 +33,48 @@ export const SLOW_UNITS = [
   "packages/session-mesh/src/transports/seal.test.ts",
 ];
 
-/** It takes five minutes for each version of Tomcat, and mostly waits. A run starts it first. */
-export const LONGEST = "test/systems/tomcat/deploy/deploy.test.ts";
-
 /**
- * The gate runs the rest of the quick tests and these files, each for what only it shows there. If
- * the gate passes 15 minutes twice, remove a line: a part still runs that file.
+ * The gate runs the rest of the quick tests and these files, each for what only it shows there. They
+ * start in this order, so put a long one early. If the gate passes ten minutes twice, remove a line:
+ * a part still runs that file.
  */
 export const END_TO_END = [
-  // The table of promises, over real processes and sockets.
-  "test/processes/cluster/scenarios/processes.test.ts",
-  // P10: acknowledged writes outlast a power cut.
-  "test/processes/session-mesh/storage/power-cut.test.ts",
-  // A deploy of Express, on the time-outs that users get.
-  "test/processes/cluster/shipped-time-outs.alone.test.ts",
-  // The packed library under each Node framework.
-  "test/systems/repo/package/lowest-versions.packed.test.ts",
-  // An unmodified Redis client, with `keys.merge` and locks.
-  "test/systems/sidecar/interop/php.test.ts",
-  // The memcached port.
-  "test/processes/sidecar/memcached.test.ts",
-  // The shipped jar in Debian's Tomcat.
-  "test/systems/tomcat/tomcat10.test.ts",
-  // Spring Boot with the starter and the .deb, on two machines.
-  "test/systems/spring-boot/machines.installed.test.ts",
-  // P11: one cluster with the last release, and a rollback.
-  "test/systems/compat/versions/released.test.ts",
-  // P11: the last release's jar beside this one.
-  "test/systems/tomcat/previous.test.ts",
-  // P11: the Tomcat sessions that each release has stored.
-  "test/systems/tomcat/stored.test.ts",
-  // P12: strangers at the mesh port.
-  "test/processes/security/fuzz/mesh-port.test.ts",
-  // P13 on Tomcat: all of a user's sessions end.
-  "test/systems/tomcat/users.test.ts",
+  // P7 with the shipped jar in Debian's Tomcat; `tomcat deploy` takes a bad release back.
+  "test/systems/tomcat/deploy/behind-apache.test.ts",
   // P14, and Tomcat 9 beside 11.
   "test/systems/tomcat/releases.test.ts",
-  // P15: one winner for a claim.
-  "test/systems/sidecar/interop/claims.test.ts",
-  // A backup, and its restore.
-  "test/processes/session-mesh/command/backup.test.ts",
-  // P7 on Tomcat behind Apache; `tomcat deploy` takes a bad release back.
-  LONGEST,
+  // Spring Boot with the starter and the .deb, on two machines.
+  "test/systems/spring-boot/machines.installed.test.ts",
+  // P13 on Tomcat: all of a user's sessions end.
+  "test/systems/tomcat/users.test.ts",
+  // P12: strangers at the mesh port.
+  "test/processes/security/fuzz/mesh-port.test.ts",
   // `session-mesh deploy` stops at the first host that fails.
   "test/systems/rollout/deploy.test.ts",
-  // `npm run demo`.
-  "test/processes/demo/demo.alone.test.ts",
+  // A backup, and its restore.
+  "test/processes/session-mesh/command/backup.test.ts",
+  // P10: acknowledged writes outlast a power cut.
+  "test/processes/session-mesh/storage/power-cut.test.ts",
+  // An unmodified Redis client, with `keys.merge` and locks.
+  "test/systems/sidecar/interop/php.test.ts",
+  // P11: one cluster with the last release, and a rollback.
+  "test/systems/compat/versions/released.test.ts",
+  // P15: one winner for a claim.
+  "test/systems/sidecar/interop/claims.test.ts",
+  // P11: the last release's jar beside this one.
+  "test/systems/tomcat/previous.test.ts",
+  // The packed library under each Node framework.
+  "test/systems/repo/package/lowest-versions.packed.test.ts",
+  // P11: the Tomcat sessions that earlier releases have stored.
+  "test/systems/tomcat/stored.test.ts",
   // The live page, in a browser.
   "test/systems/visualizer/browser/live-after-init.test.ts",
+  // The memcached port.
+  "test/processes/sidecar/memcached.test.ts",
+  // A deploy of Express, on the time-outs that users get.
+  "test/processes/cluster/shipped-time-outs.alone.test.ts",
+  // `npm run demo`.
+  "test/processes/demo/demo.alone.test.ts",
 ];
 
 /**

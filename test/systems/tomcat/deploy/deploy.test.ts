@@ -1,8 +1,6 @@
 /** `tomcat deploy` with releases that do not start, and with accidents on the way. */
-import { execFileSync } from "node:child_process";
 import {
   copyFileSync,
-  existsSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -13,47 +11,13 @@ import {
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { freePort, Program, whenOver } from "../../../kit/index.js";
+import { Program } from "../../../kit/index.js";
 import { BUILT } from "../../../kit/sidecars/sidecars.js";
+import { expectFirstRelease, rolledBack } from "./expectations.js";
 import { type Machine, PATIENCE_MS, ROUTE, USER } from "./machine.js";
 import { answersDuring, missing, RELEASES, shareSite, WHOLE } from "./site.js";
 
-const APACHE = "/usr/sbin/apache2";
-const MODULES =
-  "mpm_event authz_core proxy proxy_http proxy_balancer proxy_hcheck lbmethod_byrequests lbmethod_bybusyness slotmem_shm headers alias";
 const CONTEXT_FILE = "conf/Catalina/localhost/shop.xml";
-
-/** An Apache with the lines that `session-mesh apache` prints. */
-async function startApache(folder: string, machines: readonly Machine[]): Promise<string> {
-  const address = `127.0.0.1:${await freePort()}`;
-  const members = machines.map(({ url }) => new URL(url).host);
-  const lines = [
-    ...MODULES.split(" ").map(
-      (name) => `LoadModule ${name}_module /usr/lib/apache2/modules/mod_${name}.so`,
-    ),
-    `Listen ${address}\nServerName shop\nPidFile pid\nErrorLog errors\nDefaultRuntimeDir .\nUser nobody\nGroup nogroup`,
-    // Unlike a browser, fetch fails if it uses an idle connection just as Apache closes that.
-    "KeepAlive Off",
-    execFileSync(process.execPath, [...BUILT, "apache", "--app", "/shop", ...members], {
-      encoding: "utf8",
-    }),
-  ];
-  writeFileSync(join(folder, "apache.conf"), lines.join("\n"));
-  const apache = new Program(APACHE, ["-d", folder, "-f", "apache.conf", "-DFOREGROUND"], {
-    detached: true,
-  });
-  whenOver(() => apache.stop("SIGTERM"));
-  await apache.untilAnswers(`http://${address}/shop/`, 200);
-  return `http://${address}`;
-}
-
-async function expectFirstRelease(machine: Machine, war: string): Promise<void> {
-  expect(await machine.get("/shop/")).toBe("200 first");
-  expect(readFileSync(machine.war)).toEqual(readFileSync(war));
-  expect(
-    readdirSync(join(machine.base, "webapps")).filter((name) => !/\.(previous|last)$/.test(name)),
-  ).toEqual(["shop", "shop.war"]);
-}
 
 /** Uploads all the while that a deploy fails, and expects each file to be there afterwards. */
 async function expectRollbackWithFiles(
@@ -78,9 +42,6 @@ async function expectRollbackWithFiles(
   // It throws if a file is missing.
   for (const name of [...uploads, "media"]) unlinkSync(join(machine.base, "webapps/shop", name));
 }
-
-const rolledBack = (reason: string): RegExp =>
-  new RegExp(`^exit 1.*${reason}.*SM_RELEASE_ROLLED_BACK`, "s");
 
 describe.skipIf(missing).each(RELEASES)(
   "tomcat deploy on Tomcat %s",
@@ -255,40 +216,6 @@ describe.skipIf(missing).each(RELEASES)(
       expect(await machine.run("deploy", war, "--app", "/plain")).toMatch(
         /^exit 1.*SM_RELEASE_DIRECTORY/s,
       );
-    });
-  },
-);
-
-// It has a site of its own, because a Tomcat whose health checks have stopped holds up later deploys.
-describe.skipIf(missing || !existsSync(APACHE)).each(RELEASES)(
-  "tomcat deploy on two of Tomcat %s",
-  { timeout: 2 * PATIENCE_MS },
-  (release) => {
-    const site = shareSite(release);
-
-    test("fails no request behind Apache's health checks", async () => {
-      const { folder, machine, otherMachine, wars, war } = site();
-      const url = await startApache(folder, [machine, await otherMachine()]);
-      const answers = await answersDuring(url, async () => {
-        expect(await machine.run("deploy", await wars.build("throws"), "--restart")).toMatch(
-          rolledBack("failed to start.*no database"),
-        );
-        expect(await machine.run("deploy", await wars.build("hangs"), "--wait", "30")).toMatch(
-          rolledBack("is starting"),
-        );
-        expect(await machine.run("deploy", await wars.build("halts"))).toMatch(
-          rolledBack("Tomcat has ended"),
-        );
-        expect(await machine.run("deploy", await wars.build("errs"))).toMatch(
-          rolledBack("/shop/ answers 500"),
-        );
-        await expectFirstRelease(machine, war);
-        expect(await machine.run("deploy", await wars.build("second"), "--restart")).toMatch(
-          /^exit 0/,
-        );
-      });
-      expect(answers).toEqual([WHOLE]);
-      expect(await machine.get("/shop/")).toBe("200 second");
     });
   },
 );
