@@ -58,7 +58,7 @@ export class SidecarProcess extends Program {
     // A warm-up would cost each test a second for each sidecar.
     const text = typeof config === "string" ? config : JSON.stringify({ warmUpMs: 0, ...config });
     writeFileSync(file, text);
-    const main = program ?? [bundled("apps/cli", "src/main.ts")];
+    const main = program ?? [process.env["TEST_SIDECAR"] ?? bundled("apps/cli", "src/main.ts")];
     super(process.execPath, [...main, "serve", "--config", file, ...flags], {
       cwd: directory,
       env: { ...BARE_ENVIRONMENT, ...environment },

@@ -4,6 +4,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Program, tempFolder } from "../../kit/index.js";
+import { BARE_ENVIRONMENT, BUILT } from "../../kit/sidecars/sidecars.js";
 import {
   atTerminal,
   siteCommand,
@@ -78,13 +79,13 @@ async function run(
     sudo: 'printf "sudo %s " "$1" >&2; shift; exec "$@"',
   });
   const PATH = writeTools(join(cwd, "tools"), {
-    "session-mesh": siteCommand(cwd, file),
+    "session-mesh": siteCommand(cwd, file, BUILT[0]),
     scp: 'to=${2#*@}; [ -d "${to%:}" ] || { echo ssh: No route to host >&2; exit 255; }; cp "$1" "${to%:}/"',
     ssh: `host=\${1#*@}; cd "$host" && host=$host PATH=${far} sh -c "$2"`,
     curl: '[ -n "$SERVES" ] || exit 7; printf "|200 0.1"',
     sleep: '[ "$1" != 99 ] || kill -INT 0; echo "pause $1"',
   });
-  const options = { cwd, env: { PATH, ...TOOL_PAUSES, ...variables } };
+  const options = { cwd, env: { ...BARE_ENVIRONMENT, PATH, ...TOOL_PAUSES, ...variables } };
   const program = isAtTerminal
     ? new Program("script", atTerminal(`session-mesh ${words.join(" ")}`), options)
     : new Program("session-mesh", words, options);

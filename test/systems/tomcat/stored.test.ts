@@ -1,14 +1,19 @@
 /** Today's jar on the sealed sessions that the jars of earlier releases have stored. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, inject, test } from "vitest";
 import { tempFolder, whenOver } from "../../kit/index.js";
 import { TOMCAT_KEY } from "../../kit/compat/content.js";
 import { FIXTURES, goBackTo, startOn, unpack } from "../../kit/compat/fixtures.js";
 import { Browser } from "./browser.js";
 import { missingFor, TomcatFactory } from "../../kit/sites/tomcats.js";
 
-test.for(FIXTURES.filter(({ tomcat }) => tomcat))(
+const ALL = FIXTURES.filter(({ tomcat }) => tomcat).sort((a, b) =>
+  a.version.localeCompare(b.version, "en", { numeric: true }),
+);
+
+// Each one starts a Tomcat, so the gate tries the oldest and the newest.
+test.for(inject("isSample") ? [ALL[0]!, ALL.at(-1)!] : ALL)(
   "P11: a sealed session of $version keeps its objects and its login",
   { timeout: 600_000 },
   async (fixture, { skip }) => {

@@ -8,10 +8,10 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { createPrng } from "@session-mesh/core";
 import type { Mesh } from "session-mesh";
-import { afterEach, describe, expect, test, vi } from "vitest";
+import { afterEach, describe, expect, inject, test, vi } from "vitest";
 import { SECRET, startNode, untilLinked } from "../../../kit/index.js";
 import { Saboteur } from "./saboteurs.js";
-import { fuzzSeeds } from "../../../kit/fuzz/seeds.js";
+import { FUZZ_SEED, fuzzSeeds } from "../../../kit/fuzz/seeds.js";
 import { sendAsStrangers } from "./strangers.js";
 
 const STRANGER_FRAMES = 5_000;
@@ -41,7 +41,9 @@ afterEach(() => {
   process.off("unhandledRejection", onRejection);
 });
 
-describe.each(fuzzSeeds())("P12: malformed frames at the mesh port, seed %i:", (seed) => {
+const SEEDS = inject("isSample") ? [FUZZ_SEED] : fuzzSeeds();
+
+describe.each(SEEDS)("P12: malformed frames at the mesh port, seed %i:", (seed) => {
   test("the node lives, does not grow, and serves", { timeout: 180_000 }, async () => {
     rejections.length = 0;
     process.on("unhandledRejection", onRejection);
