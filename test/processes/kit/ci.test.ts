@@ -20,7 +20,7 @@ function run(line: string, FAILING = "nothing") {
     mkdirSync(join(cwd, folder), { recursive: true });
   for (const path of [".ci/all", ".ci/names", ".ci/run", "test/runs.ts"])
     cpSync(join(ROOT, path), join(cwd, path));
-  const programs = ["npm", "node", "mvn", "actionlint", "shellcheck", "sh"];
+  const programs = ["npm", "npx", "node", "mvn", "actionlint", "shellcheck", "sh"];
   for (const path of [".ci/install", ...programs.map((name) => `bin/${name}`)])
     writeFileSync(join(cwd, path), STUB, { mode: 0o755 });
   const env = { PATH: `${cwd}/bin:${process.env["PATH"]}`, FAILING, COMPLAINT };
@@ -29,9 +29,10 @@ function run(line: string, FAILING = "nothing") {
   return { status, output, ran: output.match(/^\w+(?= took)/gm) ?? [] };
 }
 
-const STEPS = [".ci/install", "check", "npm test", "--seeds", "--exhaustive", "pack-all", "mvn"];
+const STEPS = [".ci/install", "setup", "check", "--seeds", "--exhaustive", "pack-all", "mvn"];
+const TESTS = ["vitest run", "--project=seeded", "--project=!seeded"];
 
-test.each([...STEPS, "gate /"])("the gate fails with the step %s", (step) => {
+test.each([...STEPS, ...TESTS])("the gate fails with the step %s", (step) => {
   // Some steps run beside others, which can end after them.
   expect(run(".ci/run", step)).toMatchObject({
     status: 1,

@@ -15,6 +15,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import javax.servlet.http.HttpSession;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -35,6 +36,7 @@ import sessionmesh.tomcat.embedded.CollectionModel.Verb;
  * <p>-Dseeds=N and -Dfrom=N try other histories. These are long, so it plays a quarter of N.
  */
 @ExtendWith(Cleanup.class)
+@Tag("slow")
 class CollectionHistoriesTest {
   private static final int USERS = Math.max(3, Integer.getInteger("seeds", 200) / 4);
   private static final int FROM = Integer.getInteger("from", 1);

@@ -15,6 +15,7 @@ import org.apache.catalina.Manager;
 import org.apache.catalina.session.StandardManager;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import sessionmesh.kit.Browser;
@@ -30,6 +31,7 @@ import sessionmesh.tomcat.internal.live.PrivateField;
 
 /** The change of a running application's Manager. One Tomcat begins plain, and one connected. */
 @ExtendWith(Cleanup.class)
+@Tag("slow")
 class LiveSwitchTest {
   private static final byte[] PLAIN = "<Context/>".getBytes();
 

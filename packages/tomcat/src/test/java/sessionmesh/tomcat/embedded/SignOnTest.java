@@ -23,6 +23,7 @@ import org.apache.catalina.authenticator.FormAuthenticator;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.session.StandardManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ import sessionmesh.tomcat.MeshUsers;
 
 /** Whom a single sign-on lets in, for how long, and what its logout ends. */
 @ExtendWith(Cleanup.class)
+@Tag("slow")
 class SignOnTest {
   private static final String COOKIE = "JSESSIONIDSSO";
 
