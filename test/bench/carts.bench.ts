@@ -2,9 +2,8 @@
  * The additions to a cart object that session-mesh and DeltaManager lose on the demo's two machines.
  * The users choose their Tomcat themselves, so that both managers get the same events and clicks.
  */
-import { execFileSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Reaper, scratchDirectory } from "@session-mesh/rig";
+import { packJar, Reaper, scratchDirectory } from "@session-mesh/rig";
 import { type ManagerName, Site } from "@session-mesh/rig/site";
 import { Browser } from "session-mesh/testing";
 import { TomcatFactory } from "../kit/sites/tomcats.js";
@@ -166,9 +165,9 @@ export async function cartsBench(users: number): Promise<Result[]> {
   const factory = new TomcatFactory("10");
   try {
     const app = factory.compiledApp("carts");
-    execFileSync("jar", ["cf", `${app}.war`, "-C", app, "."]);
-    const ours = await measure("mesh", `${app}.war`, users);
-    const theirs = await measure("delta-sync", `${app}.war`, users);
+    const war = packJar(app, `${app}.war`);
+    const ours = await measure("mesh", war, users);
+    const theirs = await measure("delta-sync", war, users);
     return ours.map(([name, lost], at) =>
       informative({
         name,

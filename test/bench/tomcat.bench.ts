@@ -2,17 +2,17 @@
  * A site on two Tomcats: ours as `init` and `tomcat install` set it up, Tomcat's DeltaManager,
  * which waits for its peer as well, and Redisson's manager.
  */
-import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import {
   catalinaArguments,
   connectorXml,
   freePort,
+  NO_SCAN,
   Program,
-  serverXml,
   untilStarted,
-  writeBase,
+  writeFiles,
+  writeTomcatBase,
 } from "@session-mesh/rig";
 import { tomcatLibraries } from "@session-mesh/tomcat";
 import { ROOT } from "../kit/sources.js";
@@ -127,16 +127,13 @@ export class Sites {
   async #startTomcat(port: number, setUp: SetUp): Promise<number> {
     const { manager = "", cluster = "", jars = [] } = setUp;
     const base = this.#factory.newBase();
-    const files = {
-      ...setUp.files,
-      "context.xml": `<Context><JarScanner scanClassPath="false"/>${manager}</Context>`,
-      "server.xml": serverXml({
-        connectors: connectorXml(port, 'maxKeepAliveRequests="-1" keepAliveTimeout="-1"'),
-        inEngine: cluster,
-      }),
-    };
-    writeBase(join(base, "conf"), files, 0o600);
-    cpSync(this.#factory.compiledApp(this.app), join(base, "webapps/ROOT"), { recursive: true });
+    writeTomcatBase(base, {
+      connectors: connectorXml(port, 'maxKeepAliveRequests="-1" keepAliveTimeout="-1"'),
+      inEngine: cluster,
+      inContext: NO_SCAN + manager,
+      copies: { "webapps/ROOT": this.#factory.compiledApp(this.app) },
+    });
+    writeFiles(join(base, "conf"), setUp.files ?? {}, 0o600);
     const path = [...jars, ...tomcatLibraries("10")].join(":");
     const tomcat = new Program("java", [...JAVA, "-cp", path, ...catalinaArguments(base)]);
     this.#stops.push(() => tomcat.stop());

@@ -15,4 +15,6 @@ export * from "./processes/program.js";
 export * from "./processes/reaper.js";
 export * from "./servers/catalina.js";
 export * from "./servers/debian.js";
+export * from "./servers/java.js";
+export * from "./servers/proxies.js";
 export * from "./until.js";

@@ -1,6 +1,8 @@
 /** Waiting for what another process, socket or timer brings about. */
 import { setTimeout as sleep } from "node:timers/promises";
 
+export const MINUTES = 60_000;
+
 /** Long enough for a machine that is busy with other tests. */
 const TIMEOUT_MS = 30_000;
 

@@ -60,7 +60,7 @@ export class Operator {
 
   /** No Tomcat stops, and no user moves. */
   async deployInParallel(release: string): Promise<void> {
-    const war = (await this.store?.forParallelDeployment?.(release)) ?? release;
+    const war = this.store?.forParallelDeployment?.(release) ?? release;
     const deploys = this.site.places.map(async (place) => {
       const name = await place.tomcat.deployInParallel(war);
       await untilLogged(place, new RegExp(`${name}\\] has finished`));

@@ -3,12 +3,7 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { missingPackages, Reaper, scratchDirectory, whyNoNamespaces } from "@session-mesh/rig";
-import {
-  buildWebappsWithNewMethod,
-  openMachines,
-  Site,
-  type Webapps,
-} from "@session-mesh/rig/site";
+import { buildWebapps, openMachines, Site, type Webapps } from "@session-mesh/rig/site";
 import { applies, type Column } from "./columns.js";
 import type { SiteEvent } from "./events.js";
 import { Operator } from "./operator.js";
@@ -42,7 +37,7 @@ export async function playEvents(
     operator = undefined;
   };
   try {
-    const webapps = await buildWebappsWithNewMethod(join(folder, "webapps"));
+    const webapps = await buildWebapps(join(folder, "webapps"), "new-method");
     const played: Played = {};
     for (const event of events.filter((each) => applies(each, column))) {
       const same = column !== "mesh" && event.withoutCommand && played[event.withoutCommand.title];

@@ -1,11 +1,18 @@
 /** The session stores that have a server of their own, which both Tomcats always reach. */
-import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
-import { Daemon, type Host, ip, type Reaper, TOMCAT_HOME, until } from "@session-mesh/rig";
+import {
+  compileJava,
+  Daemon,
+  type Host,
+  ip,
+  packJar,
+  type Reaper,
+  TOMCAT_HOME,
+  until,
+} from "@session-mesh/rig";
 import {
   type CustomManager,
   fileStore,
@@ -21,7 +28,7 @@ export interface Store {
   /** Runs when the users of an event have logged in. */
   afterLogins?(): Promise<void>;
   /** Returns the WAR that a parallel deployment of this release needs. */
-  forParallelDeployment?(release: string): Promise<string>;
+  forParallelDeployment?(release: string): string;
 }
 
 export interface StoreOptions {
@@ -34,8 +41,6 @@ export interface StoreOptions {
 }
 
 const START_DEADLINE_MS = 30_000;
-
-const run = promisify(execFile);
 
 /** One Redis server with the default snapshots, and Redisson as its documentation sets it up. */
 export async function redisStore(options: StoreOptions): Promise<Store> {
@@ -76,7 +81,7 @@ export async function directoryStore({ folder, jarFolder }: StoreOptions): Promi
   return {
     manager: {
       context: valve + PERSISTENT_VALVE + fileStore(join(folder, "sessions")),
-      jars: [await fileServerJar(jarFolder)],
+      jars: [fileServerJar(jarFolder)],
     },
     start: () => rm(marker, { force: true }),
     end: () => writeFile(marker, ""),
@@ -86,11 +91,10 @@ export async function directoryStore({ folder, jarFolder }: StoreOptions): Promi
   };
 }
 
-async function fileServerJar(folder: string): Promise<string> {
+function fileServerJar(folder: string): string {
   const [jar, classes] = [join(folder, "file-server.jar"), join(folder, "classes")];
   if (existsSync(jar)) return jar;
-  const source = fileURLToPath(new URL("FileServer.java", import.meta.url));
-  await run("javac", ["-cp", join(TOMCAT_HOME, "lib/*"), "-d", classes, source]);
-  await run("jar", ["--create", "--file", jar, "-C", classes, "."]);
-  return jar;
+  const sources = [fileURLToPath(new URL(".", import.meta.url))];
+  compileJava(classes, { sources, classPath: [join(TOMCAT_HOME, "lib/*")] });
+  return packJar(classes, jar);
 }

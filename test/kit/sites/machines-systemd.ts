@@ -5,7 +5,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
-import { Program, until, whyNoNamespaces } from "../index.js";
+import { type Host, Program, until, whyNoNamespaces } from "../index.js";
 import { ENVIRONMENT, openSite, Server, type Site } from "./machines.js";
 
 const BOOT_MS = 180_000;
@@ -116,13 +116,16 @@ export class SystemdServer extends Server {
   }
 }
 
-export async function openSystemdSite(count: number): Promise<Site<SystemdServer>> {
+export async function openSystemdSite<Kind extends SystemdServer = SystemdServer>(
+  count: number,
+  create = (machine: Host) => new SystemdServer(machine) as Kind,
+): Promise<Site<Kind>> {
   // What test runs that were killed have left.
   for (const name of readdirSync(ownCgroup())) {
     const pid = /^sm-(\d+)-/.exec(name)?.[1];
     if (pid !== undefined && !existsSync(`/proc/${pid}`)) removeCgroup(join(ownCgroup(), name));
   }
-  return openSite(count, (machine) => new SystemdServer(machine));
+  return openSite(count, create);
 }
 
 /** Why no systemd can boot here; undefined if it can. */

@@ -3,19 +3,18 @@
  * process of its own, so that it can be killed.
  */
 import { type ChildProcess, spawnSync } from "node:child_process";
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, existsSync, mkdtempSync, rmSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { catalinaArguments, Program, START_DEADLINE_MS, untilStarted } from "@session-mesh/rig";
+import { join } from "node:path";
+import {
+  catalinaArguments,
+  compileJava,
+  Program,
+  SMALL_JVM,
+  START_DEADLINE_MS,
+  untilStarted,
+  writeFiles,
+} from "@session-mesh/rig";
 import { compileJar, librariesOf, tomcatLibraries, type TomcatLine } from "@session-mesh/tomcat";
 import { ROOT } from "../sources.js";
 import { builtOnce } from "./built-once.js";
@@ -64,9 +63,6 @@ export interface Tomcat {
 
 const COLLECTIONS = join(ROOT, "packages/tomcat/dist/jars/session-mesh-collections.jar");
 
-/** Favours start-up time, because a test makes few requests. */
-const QUICK_START = ["-XX:TieredStopAtLevel=1", "-Xmx192m", "-XX:+UseSerialGC"];
-
 /** A JVM, and what it needs besides the usual flags. */
 interface Java {
   readonly command: string;
@@ -86,11 +82,6 @@ export const JAVA_25: Java = {
   command: process.env.JAVA25 ?? join(homedir(), ".cache/session-mesh/java25/bin/java"),
   flags: [],
 };
-
-interface HowToStart {
-  readonly java: readonly string[];
-  readonly context?: string;
-}
 
 /** A release of Tomcat with the manager and the application compiled for it. */
 export class TomcatFactory {
@@ -115,7 +106,7 @@ export class TomcatFactory {
   }
 
   /** Starts one whose sidecar is at `port`. */
-  start(
+  async start(
     port: number,
     options: {
       readonly version?: AppVersion;
@@ -129,23 +120,19 @@ export class TomcatFactory {
     } = {},
   ): Promise<Tomcat> {
     const { version = 1, manager = {}, route, attributes = "", hasSecondApp = false } = options;
-    const java = [...QUICK_START, `-DsecondApp=${hasSecondApp}`];
-    if (route !== undefined) java.push(`-DjvmRoute=${route}`);
+    const flags = [`-DsecondApp=${hasSecondApp}`];
+    if (route !== undefined) flags.push(`-DjvmRoute=${route}`);
     const context = contextOf(port, manager).replace("<Context", `<Context ${attributes}`);
-    return this.#start(version, { context, java });
-  }
-
-  async #start(version: AppVersion, how: HowToStart): Promise<Tomcat> {
     const base = this.newBase();
     const webapp = join(base, "webapp");
     const app = join(this.#directory, `app${version}`);
     if (!existsSync(app)) this.#compileApp(version);
     cpSync(app, webapp, { recursive: true });
-    if (how.context !== undefined) {
-      writeFileSync(join(webapp, "META-INF/context.xml"), how.context);
-    }
+    writeFiles(webapp, { "META-INF/context.xml": context });
     const words = ["server.Server", base, webapp];
-    return this.#whenPrinted(this.#java(how.java, [this.#compiled("server")], words));
+    return this.#whenPrinted(
+      this.#java([this.#compiled("server")], words, { ...DEFAULT_JAVA, flags }),
+    );
   }
 
   /** Names a directory for one Tomcat. */
@@ -165,12 +152,7 @@ export class TomcatFactory {
 
   /** Starts one from the conf/server.xml in `base`, which names `port`. */
   async startCatalina(base: string, port: number, java = DEFAULT_JAVA): Promise<Tomcat> {
-    const program = this.#java(
-      QUICK_START,
-      [this.#compiled("realm")],
-      catalinaArguments(base),
-      java,
-    );
+    const program = this.#java([this.#compiled("realm")], catalinaArguments(base), java);
     await untilStarted(program);
     return { ...tomcatOf(program, port), base };
   }
@@ -179,7 +161,7 @@ export class TomcatFactory {
   startEmbedded(words: readonly string[]): Promise<Tomcat> {
     const path = [this.#compiled("boot"), join(this.compiledApp("probe"), "WEB-INF/classes")];
     const main = "org.springframework.boot.web.embedded.tomcat.Embedded";
-    return this.#whenPrinted(this.#java(QUICK_START, path, [main, this.newBase(), ...words]));
+    return this.#whenPrinted(this.#java(path, [main, this.newBase(), ...words]));
   }
 
   /** Ends all, and removes what was compiled. */
@@ -188,22 +170,11 @@ export class TomcatFactory {
     rmSync(this.#directory, { recursive: true, force: true });
   }
 
-  #java(
-    flags: readonly string[],
-    classes: readonly string[],
-    words: readonly string[],
-    java = DEFAULT_JAVA,
-  ): Program {
+  #java(classes: readonly string[], words: readonly string[], java = DEFAULT_JAVA): Program {
     const path = [...classes, this.jar, ...jarsOf(this.#release)].join(":");
     const scan = "-Dtomcat.util.scan.StandardJarScanFilter.jarsToSkip=*.jar";
-    const program = new Program(java.command, [
-      ...java.flags,
-      ...flags,
-      scan,
-      "-cp",
-      path,
-      ...words,
-    ]);
+    const flags = [...java.flags, ...SMALL_JVM, scan, "-cp", path];
+    const program = new Program(java.command, [...flags, ...words]);
     this.#running.add(program);
     return program;
   }
@@ -221,36 +192,16 @@ export class TomcatFactory {
 
   #compileApp(version: AppVersion): void {
     const app = join(this.#directory, `app${version}`);
-    mkdirSync(join(app, "META-INF"), { recursive: true });
     this.#compile(join(SOURCES, "app"), `app${version}/WEB-INF/classes`);
     this.#compile(join(SOURCES, `v${version}`), `app${version}/WEB-INF/classes`);
     cpSync(join(SOURCES, "web.xml"), join(app, "WEB-INF/web.xml"));
   }
 
   #compile(from: string, to: string): void {
-    const built = builtOnce(from, jarsOf(this.#release), (out) => this.#javac(from, out));
+    const classPath = [this.jar, COLLECTIONS, ...jarsOf(this.#release)];
+    const compilation = { sources: [from], classPath, isJavax: this.#release === "9" };
+    const built = builtOnce(from, jarsOf(this.#release), (out) => compileJava(out, compilation));
     cpSync(built, join(this.#directory, to), { recursive: true });
-  }
-
-  /** Compiles a directory; for Tomcat 9 with the old names of the servlet packages. */
-  #javac(from: string, out: string): void {
-    const sources = mkdtempSync(join(this.#directory, "source-"));
-    const names = readdirSync(from, { recursive: true, encoding: "utf8" });
-    const files = names
-      .filter((name) => name.endsWith(".java"))
-      .map((name, index) => {
-        const text = readFileSync(join(from, name), "utf8");
-        const file = join(sources, String(index), name.split("/").at(-1) as string);
-        mkdirSync(dirname(file));
-        writeFileSync(file, this.#release === "9" ? text.replaceAll("jakarta.", "javax.") : text);
-        return file;
-      });
-    const path = [this.jar, COLLECTIONS, ...jarsOf(this.#release)].join(":");
-    const quickly = QUICK_START.map((flag) => `-J${flag}`);
-    const javac = spawnSync("javac", [...quickly, "-nowarn", "-d", out, "-cp", path, ...files], {
-      encoding: "utf8",
-    });
-    if (javac.status !== 0) throw new Error(javac.stderr);
   }
 }
 

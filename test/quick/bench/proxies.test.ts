@@ -1,5 +1,6 @@
 /** The Tomcat demo and the benchmarks use the proxy lines of the guide. */
-import { backendLines, proxyLines, READINESS_PATH } from "@session-mesh/rig/site";
+import { READINESS_PATH } from "@session-mesh/rig";
+import { backendLines, proxyLines } from "@session-mesh/rig/site";
 import { expect, test } from "vitest";
 import { blocksOf, sectionOf } from "../../kit/manual.js";
 

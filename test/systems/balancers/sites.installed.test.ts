@@ -3,11 +3,11 @@
  * any harm. All tests share two machines, and each can run alone, as with `-t "nginx before Apache"`.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { until, whenOver } from "../../kit/index.js";
+import { MINUTES, until, whenOver } from "../../kit/index.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import { Crowd, NO_HARM } from "../setup/crowd.js";
 import { PlainSite, whyNoPlainSite } from "../setup/plain-site.js";
-import { MINUTES, PROXY_LINES, untilPasses } from "../site/guide-site.js";
+import { PROXY_LINES, untilPasses } from "../site/guide-site.js";
 import { hasHistory, previousPackage } from "../site/previous-package.js";
 import { FRONTS, haproxy, startBalancer } from "./balancers.js";
 import { type Row, ROWS, SLOW_CHECK, USUAL_CHECK } from "./rows.js";

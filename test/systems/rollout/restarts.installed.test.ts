@@ -3,11 +3,11 @@
  * the readiness route. test/systems/balancers has the other sites. The tests build on each other.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { until, whenOver } from "../../kit/index.js";
+import { MINUTES, until, whenOver } from "../../kit/index.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import { Crowd, NO_HARM } from "../setup/crowd.js";
 import { PlainSite, whyNoPlainSite } from "../setup/plain-site.js";
-import { MINUTES, untilPasses } from "../site/guide-site.js";
+import { untilPasses } from "../site/guide-site.js";
 
 const READY = "curl -fs localhost:8080/META-INF/session-mesh/ready";
 const ROLL_ON_TWO = "session-mesh roll --hosts web2 --pause 0 --proxy apache2";

@@ -2,9 +2,10 @@
  * What `setup` refuses, and what it says about Apache's configurations. web2 has a Tomcat
  * from the archive, and an account with sudo. The tests build on each other.
  */
+import { MINUTES } from "@session-mesh/rig";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
-import { MINUTES, untilPasses } from "../site/guide-site.js";
+import { untilPasses } from "../site/guide-site.js";
 import { Crowd, NO_HARM } from "./crowd.js";
 import { blocksIn, OLD_CHECK, PLAIN_PROXY, PlainSite, USE_ARCHIVE } from "./plain-site.js";
 import { VIRTUAL_HOST, whyNoPlainSite } from "./plain-site.js";

@@ -4,10 +4,10 @@
  * The tests build on each other.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { until, whenOver } from "../../kit/index.js";
+import { MINUTES, until, whenOver } from "../../kit/index.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import { Customers } from "../site/customers.js";
-import { expectShown, MINUTES, untilPasses } from "../site/guide-site.js";
+import { expectShown, untilPasses } from "../site/guide-site.js";
 import { blocksIn, PlainSite, USE_ARCHIVE, whyNoPlainSite } from "./plain-site.js";
 
 const NO_DPKG = "rm -r /usr/bin/dpkg* /usr/bin/apt* /var/lib/dpkg /etc/debian_version";

@@ -3,11 +3,11 @@
  * The tests build on each other.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Browser, until } from "../../kit/index.js";
+import { Browser, MINUTES, until } from "../../kit/index.js";
 import { blocksOf, sectionOf } from "../../kit/manual.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import { Customers } from "../site/customers.js";
-import { expectShown, MINUTES, untilPasses } from "../site/guide-site.js";
+import { expectShown, untilPasses } from "../site/guide-site.js";
 import { hasHistory, previousPackage } from "../site/previous-package.js";
 import { Crowd, NO_HARM } from "./crowd.js";
 import { blocksIn, KILL_STEP, OLD_CHECK, PLAIN_PROXY, PlainSite } from "./plain-site.js";

@@ -3,16 +3,16 @@
  * administrator works on web1, which has the package.
  */
 import { execFileSync } from "node:child_process";
-import { readdirSync, writeFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { get } from "node:http";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { inject } from "vitest";
-import { freePort, Program, scratchDirectory } from "../../kit/index.js";
-import type { Site } from "../../kit/sites/machines.js";
-import { openSystemdSite, type SystemdServer } from "../../kit/sites/machines-systemd.js";
+import { haproxyCommand, haproxyDefaults, inNamespace, portOf, Program } from "../../kit/index.js";
+import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
+import { SystemdSite } from "../../kit/sites/systemd-site.js";
 import { buildWars } from "../site/deploy-shop.js";
 import { whyNoSite } from "../site/guide-site.js";
 
@@ -64,50 +64,29 @@ function logged(command: string, result: string): string {
   return result;
 }
 
-const HAPROXY = ["/usr/sbin/haproxy", "-db", "-f"];
-
 /** In the namespace of the network's hub. */
 const BALANCER = "127.0.0.1:80";
 
-const startWithTest = (...words: string[]): Program =>
-  new Program("setpriv", ["--pdeathsig", "KILL", ...words]);
-
-export class PlainSite {
-  readonly #scratch = scratchDirectory();
-  readonly folder = this.#scratch.path;
-  #site!: Site<SystemdServer>;
+export class PlainSite extends SystemdSite {
   readonly #balancers: Program[] = [];
-  #entrance: Program | undefined;
-  #port = 0;
+  url = "";
   /** What follows the name of each server in HAProxy's backend. */
   servers = ["10.0.0.1:80", "10.0.0.2:80"];
 
-  get machines(): readonly SystemdServer[] {
-    return this.#site.servers;
-  }
-
   get admin(): SystemdServer {
     return this.machines[0]!;
-  }
-
-  /** The namespace from which a load balancer reaches the machines. */
-  get hub(): string {
-    return this.#site.network.hub.namespace;
-  }
-
-  get url(): string {
-    return `http://127.0.0.1:${this.#port}`;
   }
 
   /** Nothing serves yet. */
   async open(count: number): Promise<void> {
     buildWars(this.folder, 2);
     execFileSync("ssh-keygen", ["-qt", "ed25519", "-N", "", "-f", join(this.folder, "key")]);
-    [this.#site, this.#port] = [await openSystemdSite(count), await freePort()];
-    this.#openEntrance();
-    const files = readdirSync(this.folder).filter((name) => /\.war$|^key/.test(name));
+    await this.boot(count);
+    // The relay is never reloaded. At a reload, HAProxy closes the namespaces that its `server`
+    // lines name, and answers 503 to the requests that it still has.
+    this.url = (await this.relayTo(BALANCER)).url;
+    this.uploadAll(/\.war$|^key/);
     await this.onAll(async (machine) => {
-      for (const name of files) machine.upload(join(this.folder, name));
       machine.write(VIRTUAL_HOST, PLAIN_PROXY);
       await machine.run(PREPARE);
     });
@@ -123,12 +102,6 @@ export class PlainSite {
     await this.admin.run(`mv /tmp/${name} session-mesh${ending}`);
   }
 
-  onAll<Value>(work: string | ((machine: SystemdServer) => Promise<Value>)): Promise<Value[]> {
-    const each = (machine: SystemdServer) =>
-      typeof work === "string" ? (machine.run(work) as Promise<Value>) : work(machine);
-    return Promise.all(this.machines.map(each));
-  }
-
   files(): Promise<string[]> {
     return this.onAll(`${FILES} || true`);
   }
@@ -136,7 +109,9 @@ export class PlainSite {
   /** Asks HAProxy for the path as it is spelled, which `fetch` would shorten. */
   statusOf(path: string): Promise<number | undefined> {
     return new Promise((resolve) =>
-      get({ host: "127.0.0.1", port: this.#port, path }, (it) => resolve(it.resume().statusCode)),
+      get({ host: "127.0.0.1", port: portOf(this.url), path }, (it) =>
+        resolve(it.resume().statusCode),
+      ),
     );
   }
 
@@ -169,43 +144,22 @@ export class PlainSite {
 
   /** Reloads HAProxy with these lines in its backend. */
   async balanceBy(lines: string): Promise<void> {
-    const file = join(this.folder, "haproxy.cfg");
     const socket = join(this.folder, "haproxy.sock");
     const servers = this.servers.map(
       (server, at) => `server web${at + 1} ${server} cookie web${at + 1}`,
     );
     const head = `global\nstats socket ${socket} expose-fd listeners
-      defaults\nmode http\ntimeout connect 5s\ntimeout client 120s\ntimeout server 120s
+      ${haproxyDefaults(120)}
       listen shop\nbind ${BALANCER}\ncookie route insert indirect nocache`;
-    writeFileSync(file, `${[head, lines, ...servers].join("\n")}\n`);
+    const command = haproxyCommand(this.folder, [head, lines, ...servers].join("\n"));
     const old = this.#balancers.at(-1)?.child.pid;
     const reload = old ? ["-x", socket, "-sf", String(old)] : [];
-    const inHub = ["ip", "netns", "exec", this.#site.network.hub.namespace];
-    const balancer = startWithTest(...inHub, ...HAPROXY, file, ...reload);
+    const balancer = this.start(inNamespace(this.hub, [...command, ...reload]));
     this.#balancers.push(balancer);
     const ownsSocket = async (): Promise<boolean> => {
       const info = await text(connect(socket).end("show info\n")).catch(() => "");
       return info.includes(`Pid: ${balancer.child.pid}\n`);
     };
     await balancer.until("HAProxy has reloaded", ownsSocket);
-  }
-
-  /**
-   * Passes connections on to the balancer, and is never reloaded. At a reload, HAProxy closes the
-   * namespaces that its `server` lines name, and answers 503 to the requests that it still has.
-   */
-  #openEntrance(): void {
-    const file = join(this.folder, "entrance.cfg");
-    const lines = `listen entrance\nmode tcp\nbind 127.0.0.1:${this.#port}
-      timeout connect 30s\ntimeout client 10m\ntimeout server 10m
-      server balancer ${BALANCER} namespace ${this.#site.network.hub.namespace}\n`;
-    writeFileSync(file, lines);
-    this.#entrance = startWithTest(...HAPROXY, file);
-  }
-
-  async close(): Promise<void> {
-    await Promise.all([this.#entrance, ...this.#balancers].map(async (each) => each?.stop()));
-    await this.#site?.close();
-    this.#scratch.remove();
   }
 }

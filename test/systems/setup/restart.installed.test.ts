@@ -3,9 +3,9 @@
  * and comes from the archive. The tests build on each other.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { until } from "../../kit/index.js";
+import { MINUTES, until } from "../../kit/index.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
-import { blocks, MINUTES, untilPasses } from "../site/guide-site.js";
+import { blocks, untilPasses } from "../site/guide-site.js";
 import { Crowd, type Harm, NO_HARM } from "./crowd.js";
 import { blocksIn, KILL_STEP, OLD_CHECK, PlainSite, USE_ARCHIVE } from "./plain-site.js";
 import { whyNoPlainSite } from "./plain-site.js";

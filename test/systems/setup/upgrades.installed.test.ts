@@ -5,13 +5,13 @@
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Browser, until, whenOver } from "../../kit/index.js";
+import { Browser, MINUTES, QUICK_JVM, until, whenOver } from "../../kit/index.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
-import { BOOT_4, Builder, QUICK_JVM } from "../../kit/sites/spring-boot/build.js";
+import { BOOT_4, Builder } from "../../kit/sites/spring-boot/build.js";
 import { think } from "../../kit/sites/thinking.js";
 import { PREVIOUS } from "../compat/versions/build-release.js";
 import { Customers } from "../site/customers.js";
-import { blocks, MINUTES, NEW_CHECK, setUpByGuide, untilPasses } from "../site/guide-site.js";
+import { blocks, NEW_CHECK, setUpByGuide, untilPasses } from "../site/guide-site.js";
 import { HastyCustomers } from "../site/hasty-customers.js";
 import { hasHistory, previousPackage } from "../site/previous-package.js";
 import { PlainSite, whyNoPlainSite } from "./plain-site.js";

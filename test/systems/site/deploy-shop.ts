@@ -1,11 +1,9 @@
 /** The shop of examples/tomcat: its WARs, the load balancer before it, and its users. */
-import { execFileSync } from "node:child_process";
-import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Browser, freePort, Program } from "../../kit/index.js";
+import { Browser, compileJava, packJar, TOMCAT_HOME } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
 import { think } from "../../kit/sites/thinking.js";
-import { guideBlock, type Site } from "../../kit/sites/machines.js";
 
 const USER_COUNT = 8;
 const THINKING_MS = 100;
@@ -16,15 +14,9 @@ const MISSING_LISTENER = "<listener><listener-class>shop.Missing</listener-class
 /** Writes shop-1.war, shop-2.war and so on, and shop-broken.war, which fails to start. */
 export function buildWars(folder: string, count: number): void {
   const app = join(folder, "shop");
-  mkdirSync(join(app, "WEB-INF/classes"), { recursive: true });
   // A file of the tests replaces the example's of the same name.
-  const sources = new Map(
-    SOURCES.flatMap((path) =>
-      readdirSync(join(ROOT, path)).map((name) => [name, join(ROOT, path, name)] as const),
-    ),
-  ).values();
-  const classes = ["-cp", "/usr/share/tomcat10/lib/*", "-d", join(app, "WEB-INF/classes")];
-  execFileSync("javac", ["-J-XX:TieredStopAtLevel=1", ...classes, ...sources]);
+  const sources = SOURCES.map((path) => join(ROOT, path));
+  compileJava(join(app, "WEB-INF/classes"), { sources, classPath: [`${TOMCAT_HOME}/lib/*`] });
   for (const version of [...Array.from({ length: count }, (_, index) => index + 1), "broken"]) {
     writeFileSync(
       join(app, "WEB-INF/web.xml"),
@@ -32,51 +24,13 @@ export function buildWars(folder: string, count: number): void {
         <param-name>version</param-name><param-value>${version}</param-value>
       </context-param>${version === "broken" ? MISSING_LISTENER : ""}</web-app>`,
     );
-    execFileSync("jar", [
-      "--create",
-      "--file",
-      join(folder, `shop-${version}.war`),
-      "-C",
-      app,
-      ".",
-    ]);
+    packJar(app, join(folder, `shop-${version}.war`));
   }
 }
 
 /** Writes the guide's addresses as those of the site's first two machines. */
 export function withAddresses(text: string): string {
   return text.replaceAll("10.0.0.5", "10.0.0.1").replaceAll("10.0.0.6", "10.0.0.2");
-}
-
-/** HAProxy with a backend of the guides, which repeats no request. It listens on loopback. */
-export async function startBalancer(
-  site: Site,
-  folder: string,
-  backend = withAddresses(guideBlock("haproxy")),
-) {
-  const port = await freePort();
-  const file = join(folder, "haproxy.cfg");
-  writeFileSync(
-    file,
-    `defaults
-  mode http
-  timeout client 300s
-frontend site
-  bind 127.0.0.1:${port}
-  default_backend shop
-${backend.replaceAll(/^ *server .*/gm, `$& namespace ${site.network.hub.namespace}`)}`,
-  );
-  const program = new Program("setpriv", [
-    "--pdeathsig",
-    "KILL",
-    "/usr/sbin/haproxy",
-    "-db",
-    "-f",
-    file,
-  ]);
-  const url = `http://127.0.0.1:${port}`;
-  await program.untilAnswers(`${url}/shop/cart`, 200);
-  return { url, program };
 }
 
 /** One request of a user. */

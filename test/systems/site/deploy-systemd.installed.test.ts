@@ -3,56 +3,52 @@
  * from the Tomcat guide: the .deb, Debian's Tomcat and Apache, and HAProxy before them.
  */
 import { once } from "node:events";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { WebSocket } from "ws";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
-import { type Program, scratchDirectory, until, whenOver } from "../../kit/index.js";
-import { sharedSetup } from "../../kit/runner/shared-setup.js";
-import { ROOT } from "../../kit/sources.js";
-import { buildWars, startBalancer, Users, type Visit, withAddresses } from "./deploy-shop.js";
-import { copyPackages, guide, type Site } from "../../kit/sites/machines.js";
-import { PREVIOUS_VERSION } from "../compat/versions/build-release.js";
-import { previousPackage } from "./previous-package.js";
 import {
-  openSystemdSite,
-  type SystemdServer,
-  whyNoSystemd,
-} from "../../kit/sites/machines-systemd.js";
+  MINUTES,
+  type Program,
+  READINESS_PATH,
+  scratchDirectory,
+  until,
+  whenOver,
+} from "../../kit/index.js";
+import { sharedSetup } from "../../kit/runner/shared-setup.js";
+import { SystemdSite } from "../../kit/sites/systemd-site.js";
+import { ROOT } from "../../kit/sources.js";
+import { buildWars, Users, type Visit, withAddresses } from "./deploy-shop.js";
+import { copyPackages, guide, guideBlock } from "../../kit/sites/machines.js";
+import { PREVIOUS_VERSION } from "../compat/versions/build-release.js";
+import { untilPasses, whyNoSite } from "./guide-site.js";
+import { previousPackage } from "./previous-package.js";
+import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import {
   expectFailedRestartsRepaired,
   expectLeaveToLast,
   expectUnitExamined,
 } from "./troubles.suite.js";
 
-const MINUTES = 60_000;
-const READY = "/META-INF/session-mesh/ready";
 const WAR = "/var/lib/tomcat10/webapps/shop.war";
 const INSTALL = guide("apt install").replace(/_\S+/, "_*.deb");
 
-const needed = ["/usr/share/tomcat10/bin/catalina.sh", "/usr/sbin/apache2", "/usr/sbin/haproxy"];
-const whyNot =
-  needed.find((path) => !existsSync(path))?.concat(" is missing") ?? (await whyNoSystemd());
+const whyNot = await whyNoSite();
 if (whyNot) process.stderr.write(`Deploys under systemd are not tested: ${whyNot}\n`);
 
 const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 const scratch = scratchDirectory();
-let site: Site<SystemdServer>;
+let site: SystemdSite;
 let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
 let balancer: { url: string; program: Program };
 
 const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
 
-function untilPasses(server: SystemdServer, script: string): Promise<unknown> {
-  const passes = async () => (await server.try(`${script} || ! sleep 0.5`)).code === 0;
-  return until(`${script} passes on ${server.address}`, passes, 3 * MINUTES);
-}
-
 /** What the guide has a script wait for. */
 const untilReady = (server: SystemdServer) =>
-  untilPasses(server, `curl -fs localhost:8080${READY}`);
+  untilPasses(server, `curl -fs localhost:8080${READINESS_PATH}`);
 
 const untilVersion = (server: SystemdServer, number: number) =>
   untilPasses(server, `curl -si localhost:8080/shop/cart | grep -q 'Shop-Version: ${number}'`);
@@ -67,11 +63,10 @@ async function runningVersions(): Promise<string[]> {
 }
 
 async function setUp(): Promise<void> {
-  site = await openSystemdSite(2);
-  [one, two] = site.servers as [SystemdServer, SystemdServer];
-  for (const file of readdirSync(scratch.path).filter((name) => /\.(deb|war|gz)$/.test(name))) {
-    for (const server of site.servers) server.upload(join(scratch.path, file));
-  }
+  site = new SystemdSite();
+  await site.boot(2);
+  [one, two] = site.machines as [SystemdServer, SystemdServer];
+  site.uploadAll(/\.(deb|war|gz)$/, scratch.path);
   await onBoth(`
     mv /tmp/session-mesh[-_]* /tmp/*.war .; cp shop-1.war ${WAR}
     echo 'JAVA_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx192m"' >>/etc/default/tomcat10
@@ -91,7 +86,7 @@ async function setUp(): Promise<void> {
   await onBoth(apache.map(guide).join("\n"));
   await Promise.all([one, two].map(untilReady));
   await Promise.all([one, two].map((server) => untilVersion(server, 1)));
-  balancer = await startBalancer(site, scratch.path);
+  balancer = await site.startBalancer(withAddresses(guideBlock("haproxy")));
 }
 
 /**
@@ -162,10 +157,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
   afterAll(() => scratch.remove());
   sharedSetup({
     start: setUp,
-    stop: async () => {
-      await balancer?.program.stop();
-      await site?.close();
-    },
+    stop: () => site?.close(),
     timeoutMs: 10 * MINUTES,
   });
 
@@ -181,7 +173,12 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     expect(await ask(`${host} -H 'X-Forwarded-Proto: https'`, "/shop/orders")).toBe(
       "302 https://shop.example/shop/login",
     );
-    for (const path of [READY, `/${READY}`, `/shop/..;${READY}`, READY.replace("M", "%4D")]) {
+    for (const path of [
+      READINESS_PATH,
+      `/${READINESS_PATH}`,
+      `/shop/..;${READINESS_PATH}`,
+      READINESS_PATH.replace("M", "%4D"),
+    ]) {
       expect(await ask("--path-as-is", path), path).toBe("404 ");
     }
     expect(await ask("", "/META-INF/session-mesh/apache")).toBe("204 ");
@@ -200,7 +197,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
         "cat /var/log/tomcat10/localhost_access* | cut -d'\"' -f2 | sort -u",
       );
       expect(log).toContain("POST /shop/cart");
-      expect(log).not.toContain(`GET ${READY}?app=/shop HTTP/1.0`);
+      expect(log).not.toContain(`GET ${READINESS_PATH}?app=/shop HTTP/1.0`);
     }),
   );
 
@@ -234,7 +231,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     "copies a new WAR over the old one",
     unnoticed(async () => {
       await two.run(`cp shop-2.war ${WAR}`);
-      await untilPasses(two, `(if curl -fs localhost:8080${READY}; then exit 1; fi)`);
+      await untilPasses(two, `(if curl -fs localhost:8080${READINESS_PATH}; then exit 1; fi)`);
       // Apache has left by now, and may have sent this request a moment ago.
       expect(await two.run("curl -fsS 'localhost:8080/shop/cart?ms=10000'")).toBe("0");
       await untilVersion(two, 2);
@@ -248,7 +245,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
       const before = await sidecarPid(one);
       await one.run(`${INSTALL} --reinstall`);
       expect([before, "0\n"]).not.toContain(await sidecarPid(one));
-      await one.run(`curl -fs localhost:8080${READY}`);
+      await one.run(`curl -fs localhost:8080${READINESS_PATH}`);
     }),
   );
 
@@ -260,7 +257,7 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
       await untilPasses(two, "journalctl -u session-mesh | grep -q 'Ignored SIGUSR1'");
       expect(await two.run("journalctl -u session-mesh")).not.toContain("Debugger");
       expect(await sidecarPid(two)).toBe(before);
-      await two.run(`systemctl restart session-mesh; curl -fs localhost:8080${READY}`);
+      await two.run(`systemctl restart session-mesh; curl -fs localhost:8080${READINESS_PATH}`);
     }),
   );
 
@@ -312,7 +309,9 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     "stops one Tomcat and drains the other's sidecar, so that none is ready",
     unnoticed(async () => {
       await two.run("systemctl stop tomcat10");
-      await one.run(`session-mesh drain; if curl -fs localhost:8080${READY}; then exit 1; fi`);
+      await one.run(
+        `session-mesh drain; if curl -fs localhost:8080${READINESS_PATH}; then exit 1; fi`,
+      );
       await sleep(3_000);
       await two.run("systemctl start tomcat10");
       await untilReady(two);

@@ -1,23 +1,19 @@
 /** The site of the Tomcat guide, and the commands with which its administrator reaches it. */
-import { existsSync, readdirSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect } from "vitest";
-import { listen, Program, scratchDirectory, until } from "../../kit/index.js";
+import { listen, MINUTES, Program, until } from "../../kit/index.js";
 import { blocksOf, sectionOf } from "../../kit/manual.js";
 import { inClone, siteCommand, writeTools } from "../../kit/sites/shipped-scripts.js";
-import { buildWars, startBalancer, type Users, withAddresses } from "./deploy-shop.js";
+import { SystemdSite } from "../../kit/sites/systemd-site.js";
+import { buildWars, type Users, withAddresses } from "./deploy-shop.js";
 import { linesMissing } from "../../kit/shown-output.js";
-import { copyPackages, guide, type Result, type Site } from "../../kit/sites/machines.js";
-import {
-  openSystemdSite,
-  type SystemdServer,
-  whyNoSystemd,
-} from "../../kit/sites/machines-systemd.js";
+import { copyPackages, guide, type Result } from "../../kit/sites/machines.js";
+import { type SystemdServer, whyNoSystemd } from "../../kit/sites/machines-systemd.js";
 import { hasHistory, previousPackage } from "./previous-package.js";
 
-export const MINUTES = 60_000;
 export const WEBAPPS = "/var/lib/tomcat10/webapps";
 export const READY = "localhost/META-INF/session-mesh/ready?app=/shop";
 const APACHE_SITE = "/etc/apache2/sites-available/000-default.conf";
@@ -120,30 +116,18 @@ export async function expectWell(server: SystemdServer, count = 2): Promise<void
 }
 
 /** Machines with a real systemd, Debian's Tomcat and Apache, and HAProxy before the first two. */
-export class GuideSite {
-  readonly folder: string;
+export class GuideSite extends SystemdSite {
   /** The `main.js` of the `session-mesh` that scripts run, if it is not this version's. */
   main: string | undefined;
-  readonly #scratch = scratchDirectory();
-  #site: Site<SystemdServer> | undefined;
   #balancer: Program | undefined;
-
-  constructor() {
-    this.folder = this.#scratch.path;
-  }
-
-  get network(): Site["network"] {
-    return this.#site!.network;
-  }
 
   /** Each machine has the packages and the WARs in /root, but runs nothing yet. */
   async open(count: number): Promise<readonly SystemdServer[]> {
     copyPackages(this.folder, ".deb");
     buildWars(this.folder, 2);
-    this.#site = await openSystemdSite(count);
-    for (const server of this.#site.servers) {
-      for (const file of readdirSync(this.folder).filter((name) => /\.(deb|war)$/.test(name)))
-        server.upload(join(this.folder, file));
+    await this.boot(count);
+    this.uploadAll(/\.(deb|war)$/);
+    for (const server of this.machines) {
       if (hasHistory) server.upload(await previousPackage());
       server.write("/etc/apache2/shop.conf", PROXY_LINES.replace(/.*ready.*\n/, ""));
       await server.run(`
@@ -151,20 +135,14 @@ export class GuideSite {
         echo 'JAVA_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx192m"' >>/etc/default/tomcat10
         a2enmod proxy proxy_http; sed -i '/<\\/VirtualHost>/i Include shop.conf' ${APACHE_SITE}`);
     }
-    return this.#site.servers;
-  }
-
-  async close(): Promise<void> {
-    await this.#balancer?.stop();
-    await this.#site?.close();
-    this.#scratch.remove();
+    return this.machines;
   }
 
   /** Replaces the load balancer by one with this backend, and returns its URL. */
   async balanceBy(backend: string): Promise<string> {
     await this.#balancer?.stop();
     const rest = "timeout connect 5s\ntimeout server 60s\n";
-    const { url, program } = await startBalancer(this.#site!, this.folder, backend + rest);
+    const { url, program } = await this.startBalancer(backend + rest);
     this.#balancer = program;
     return url;
   }
@@ -176,8 +154,7 @@ export class GuideSite {
    */
   async save(script: string, hosts?: string): Promise<{ file: string; outputs: string[] }> {
     const outputs: string[] = [];
-    const serverAt = (path?: string) =>
-      this.#site!.servers.find((it) => path === `/${it.address}`)!;
+    const serverAt = (path?: string) => this.machines.find((it) => path === `/${it.address}`)!;
     const sshd = createServer(async (request, response) => {
       const { code, output } = await serverAt(request.url).try(await text(request));
       outputs.push(output);
@@ -190,7 +167,7 @@ export class GuideSite {
         /usr/bin/curl -sS --fail-with-body --data-binary "$*" ${await listen(sshd)}/$to`,
       "session-mesh": siteCommand(this.folder, withHosts(SITE_FILE), this.main),
       scp: ": The machines have the files already.",
-      curl: `exec ip netns exec ${this.network.hub.namespace} /usr/bin/curl "$@"`,
+      curl: `exec ip netns exec ${this.hub} /usr/bin/curl "$@"`,
     });
     const lines = [`cd '${this.folder}'`, `PATH=${tools}`];
     const file = join(this.folder, "script.sh");

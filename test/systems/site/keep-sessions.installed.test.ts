@@ -2,12 +2,17 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type Program, scratchDirectory, until, whyNoNamespaces } from "../../kit/index.js";
+import {
+  MINUTES,
+  type Program,
+  scratchDirectory,
+  until,
+  whyNoNamespaces,
+} from "../../kit/index.js";
 import { missingFor } from "../../kit/sites/tomcats.js";
 import { copyPackages, openSite, type Server, type Site } from "../../kit/sites/machines.js";
 import { BASE, PlainTomcat } from "./plain-tomcat.js";
 
-const MINUTES = 60_000;
 const INSTALL = `session-mesh tomcat install ${BASE} --restart`;
 const KEEP = `${INSTALL} --keep-sessions`;
 const SAVED = "./work/Catalina/localhost/shop/SESSIONS.ser\n";

@@ -1,9 +1,9 @@
 /** A Tomcat without session-mesh on a test machine, run under a user of its own. */
 import { execFileSync } from "node:child_process";
-import { copyFileSync, cpSync, mkdirSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connectorXml, EAGER, tempFolder, until, writeBase } from "../../kit/index.js";
+import { connectorXml, EAGER, tempFolder, until, writeTomcatBase } from "../../kit/index.js";
 import { jarsOf, type Release, TomcatFactory } from "../../kit/sites/tomcats.js";
 import type { Server } from "../../kit/sites/machines.js";
 
@@ -54,26 +54,28 @@ export class PlainTomcat {
     const { apps = ["shop"], host = "", inEngine = "", files = {}, prepare = ":" } = setup;
     const [folder, factory] = [tempFolder(), new TomcatFactory(release)];
     const base = join(folder, "tomcat");
-    writeBase(base, {
-      "conf/server.xml": `<Server port="${setup.unit ? 8005 : -1}"><Service name="Catalina">${connectorXml(8080)}
-        <Engine name="Catalina" defaultHost="localhost" ${EAGER}>${inEngine}
-        <Realm className="org.apache.catalina.realm.MemoryRealm"/>
-        <Host name="localhost" appBase="webapps" ${host}/></Engine></Service></Server>`,
-      "conf/context.xml": "<Context/>",
-      "conf/catalina.properties": `sessionMeshInstance=${basename(folder)}`,
-      "conf/tomcat-users.xml":
-        '<tomcat-users><user username="ada" password="open-sesame" roles=""/></tomcat-users>',
-      ...files,
+    // As in Apache's download, where `install` reads the version from catalina.jar.
+    const jars = jarsOf(release).map((jar) => [
+      `lib/${basename(jar).replace(/^tomcat\d+-/, "")}`,
+      jar,
+    ]);
+    const webapps = apps.map((name) => [`webapps/${name}`, factory.compiledApp("logins")]);
+    writeTomcatBase(base, {
+      shutdownPort: setup.unit ? 8005 : -1,
+      connectors: connectorXml(8080),
+      engine: EAGER,
+      inEngine: `${inEngine}<Realm className="org.apache.catalina.realm.MemoryRealm"/>`,
+      host,
+      files: {
+        "conf/context.xml": "<Context/>",
+        "conf/catalina.properties": `sessionMeshInstance=${basename(folder)}`,
+        "conf/tomcat-users.xml":
+          '<tomcat-users><user username="ada" password="open-sesame" roles=""/></tomcat-users>',
+        ...files,
+      },
+      copies: Object.fromEntries([...jars, ...webapps]),
     });
-    for (const name of ["lib", "logs", "work", "conf/Catalina/localhost"])
-      mkdirSync(join(base, name), { recursive: true });
-    for (const jar of jarsOf(release)) {
-      // As in Apache's download, where `install` reads the version from catalina.jar.
-      const name = basename(jar).replace(/^tomcat\d+-/, "");
-      copyFileSync(jar, join(base, "lib", name));
-    }
-    for (const name of apps)
-      cpSync(factory.compiledApp("logins"), join(base, "webapps", name), { recursive: true });
+    mkdirSync(join(base, "conf/Catalina/localhost"), { recursive: true });
     await factory.close();
     execFileSync("tar", ["cf", "tomcat.tar", "tomcat"], { cwd: folder });
     this.#server.upload(join(folder, "tomcat.tar"));

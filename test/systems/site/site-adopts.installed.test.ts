@@ -3,7 +3,7 @@ import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Browser, runNode, until } from "../../kit/index.js";
+import { Browser, MINUTES, runNode, until } from "../../kit/index.js";
 import { BUILT } from "../../kit/sidecars/sidecars.js";
 import { Users } from "./deploy-shop.js";
 import {
@@ -12,7 +12,6 @@ import {
   expectShown,
   expectWell,
   GuideSite,
-  MINUTES,
   NEW_CHECK,
   OLD_CHECK,
   PROXY_LINES,

@@ -5,6 +5,7 @@
 import { copyFileSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { MINUTES } from "@session-mesh/rig";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ROOT } from "../../kit/sources.js";
 import { INSTALLED } from "../../kit/sites/shipped-scripts.js";
@@ -15,7 +16,6 @@ import {
   expectServed,
   expectWell,
   GuideSite,
-  MINUTES,
   NEW_CHECK,
   PROXY_LINES,
   READY,

@@ -3,7 +3,7 @@
  * session-mesh. The tests build on each other.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Browser } from "../../kit/index.js";
+import { Browser, MINUTES } from "../../kit/index.js";
 import { Users } from "./deploy-shop.js";
 import {
   blocks,
@@ -12,7 +12,6 @@ import {
   expectShown,
   expectStatusTrue,
   GuideSite,
-  MINUTES,
   NEW_CHECK,
   OLD_CHECK,
   setUpByGuide,

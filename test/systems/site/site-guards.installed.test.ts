@@ -1,13 +1,13 @@
 /** On the guide's site, each precaution is skipped in turn. The tests build on each other. */
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
+import { MINUTES } from "@session-mesh/rig";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import { Users } from "./deploy-shop.js";
 import {
   expectServed,
   GuideSite,
-  MINUTES,
   NEW_CHECK,
   PROXY_LINES,
   READY,

@@ -3,6 +3,7 @@
  * commands. After each chore and each mistake, `status` must be true. The tests build on each other.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { MINUTES } from "@session-mesh/rig";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { sectionOf } from "../../kit/manual.js";
 import { ANSIBLE, runTasks } from "./ansible.js";
@@ -14,7 +15,6 @@ import {
   expectStatusTrue,
   expectWell,
   GuideSite,
-  MINUTES,
   NEW_CHECK,
   PROXY_LINES,
   READY,

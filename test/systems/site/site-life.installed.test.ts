@@ -6,7 +6,7 @@
 import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Browser, runNode } from "../../kit/index.js";
+import { Browser, MINUTES, runNode } from "../../kit/index.js";
 import { BUILT } from "../../kit/sidecars/sidecars.js";
 import { Users } from "./deploy-shop.js";
 import {
@@ -14,7 +14,6 @@ import {
   expectServed,
   expectWell,
   GuideSite,
-  MINUTES,
   NEW_CHECK,
   OLD_CHECK,
   setUpByGuide,

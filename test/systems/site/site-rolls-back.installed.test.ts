@@ -6,7 +6,7 @@ import { execFileSync } from "node:child_process";
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { until } from "../../kit/index.js";
+import { MINUTES, until } from "../../kit/index.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import { INSTALLED } from "../../kit/sites/shipped-scripts.js";
 import { Customers } from "./customers.js";
@@ -14,7 +14,6 @@ import {
   blocks,
   expectWell,
   GuideSite,
-  MINUTES,
   NEW_CHECK,
   READY,
   setUpByGuide,

@@ -2,14 +2,13 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { scratchDirectory } from "../../kit/index.js";
+import { MINUTES, scratchDirectory } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
 import { missingFor } from "../../kit/sites/tomcats.js";
 import { copyPackages, type Server, type Site } from "../../kit/sites/machines.js";
 import { openSystemdSite, whyNoSystemd } from "../../kit/sites/machines-systemd.js";
 import { BASE, PlainTomcat } from "./plain-tomcat.js";
 
-const MINUTES = 60_000;
 const CHECK = `session-mesh tomcat check --tomcat ${BASE}`;
 const KEEP = `session-mesh tomcat install ${BASE} --restart --keep-sessions`;
 const unit = `ExecStop=${BASE}/bin/shutdown.sh`;

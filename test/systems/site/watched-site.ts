@@ -1,8 +1,15 @@
 /** Two machines as the Tomcat guide sets them up, with releases of a small shop and its users. */
-import { execFileSync } from "node:child_process";
-import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { type Program, tempFolder, whenOver } from "../../kit/index.js";
+import {
+  compileJava,
+  packJar,
+  type Program,
+  SERVLET_API,
+  tempFolder,
+  whenOver,
+  writeFiles,
+} from "../../kit/index.js";
 import { copyPackages, openSite, type Server } from "../../kit/sites/machines.js";
 
 const START_MS = 180_000;
@@ -50,17 +57,13 @@ const webXml = (listener: string): string => `
 const RELEASES = { "1.0": "Shop", "2.0": "Shop", "3.0": "Missing" } as const;
 
 function buildWars(out: string): void {
-  const cwd = tempFolder();
-  const run = (tool: string, ...args: string[]) =>
-    execFileSync(tool, ["-J-XX:TieredStopAtLevel=1", ...args], { cwd });
-  mkdirSync(join(cwd, "WEB-INF"));
-  writeFileSync(join(cwd, "Shop.java"), SHOP);
-  const api = "/usr/share/tomcat10/lib/servlet-api.jar";
-  run("javac", "--release", "11", "-cp", api, "-d", "WEB-INF/classes", "Shop.java");
+  const [sources, app] = [tempFolder(), tempFolder()];
+  writeFiles(sources, { "Shop.java": SHOP });
+  const compilation = { sources: [sources], classPath: [SERVLET_API], flags: ["--release", "11"] };
+  compileJava(join(app, "WEB-INF/classes"), compilation);
   for (const [release, listener] of Object.entries(RELEASES)) {
-    writeFileSync(join(cwd, "WEB-INF/web.xml"), webXml(listener));
-    writeFileSync(join(cwd, "manifest"), `Implementation-Version: ${release}\n`);
-    run("jar", "cfm", join(out, `${release}.war`), "manifest", "WEB-INF");
+    writeFiles(app, { "WEB-INF/web.xml": webXml(listener) });
+    packJar(app, join(out, `${release}.war`), release);
   }
 }
 

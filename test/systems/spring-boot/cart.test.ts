@@ -1,9 +1,9 @@
 /** The example's session bean, whose list merges, on two sides of a network partition. */
 import { describe, expect, test } from "vitest";
-import { whenOver } from "../../kit/index.js";
+import { MINUTES, whenOver } from "../../kit/index.js";
 import { LinkedSidecars } from "../../kit/sidecars/linked-sidecars.js";
 import { BOOTS, Builder } from "../../kit/sites/spring-boot/build.js";
-import { type App, MINUTES, missing, Shopper, Site } from "../../kit/sites/spring-boot/site.js";
+import { type App, missing, Shopper, Site } from "../../kit/sites/spring-boot/site.js";
 
 describe.skipIf(missing).each(BOOTS)("Boot %s", { timeout: 10 * MINUTES }, (boot) => {
   test("the example's cart keeps what both sides of a partition add", async () => {

@@ -2,9 +2,9 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Program, whenOver } from "../../kit/index.js";
-import { BOOT_3, BOOTS, Builder, QUICK_JVM, starter } from "../../kit/sites/spring-boot/build.js";
-import { missing, MINUTES, Shopper } from "../../kit/sites/spring-boot/site.js";
+import { MINUTES, Program, QUICK_JVM, whenOver } from "../../kit/index.js";
+import { BOOT_3, BOOTS, Builder, starter } from "../../kit/sites/spring-boot/build.js";
+import { missing, Shopper } from "../../kit/sites/spring-boot/site.js";
 
 const ENVIRONMENT = {
   ...process.env,

@@ -8,15 +8,17 @@ import {
   connectorXml,
   EAGER,
   freePort,
+  MINUTES,
+  NO_SCAN,
   Program,
-  serverXml,
+  QUICK_JVM,
   tempFolder,
   whenOver,
-  writeBase,
+  writeTomcatBase,
 } from "../../kit/index.js";
 import { BUILT } from "../../kit/sidecars/sidecars.js";
-import { BOOT_3, BOOT_4, Builder, QUICK_JVM, starter } from "../../kit/sites/spring-boot/build.js";
-import { MINUTES, missing, Shopper, Site } from "../../kit/sites/spring-boot/site.js";
+import { BOOT_3, BOOT_4, Builder, starter } from "../../kit/sites/spring-boot/build.js";
+import { missing, Shopper, Site } from "../../kit/sites/spring-boot/site.js";
 import { jarsOf } from "../../kit/sites/tomcats.js";
 
 const WHOLE = "customer=1 invoice=1 player=1 product=1";
@@ -31,11 +33,13 @@ function build(boot: string): Promise<string> {
 /** Runs the application of an executable jar in a Tomcat without session-mesh. */
 async function startPlainTomcat(jar: string): Promise<{ base: string; url: string }> {
   const [base, port] = [tempFolder(), await freePort()];
-  writeBase(base, {
-    "conf/server.xml": serverXml({ connectors: connectorXml(port), engine: EAGER }),
+  writeTomcatBase(base, {
+    connectors: connectorXml(port),
+    engine: EAGER,
+    inContext: NO_SCAN,
     // The command reads Tomcat's version from this file.
-    "conf/web.xml": '<web-app version="6.0"/>',
-    "conf/context.xml": '<Context><JarScanner scanClassPath="false"/></Context>',
+    files: { "conf/web.xml": '<web-app version="6.0"/>' },
+    jars: jarsOf("10"),
   });
   const app = join(base, "webapps/ROOT");
   mkdirSync(app, { recursive: true });
@@ -45,8 +49,6 @@ async function startPlainTomcat(jar: string): Promise<{ base: string; url: strin
     if (/^(session-mesh-(?!collections)|tomcat-embed)/.test(name))
       rmSync(join(app, "WEB-INF/lib", name));
   }
-  mkdirSync(join(base, "lib"));
-  execFileSync("cp", [...jarsOf("10"), join(base, "lib")]);
   const path = join(base, "lib/*");
   const tomcat = new Program("java", [...QUICK_JVM, "-cp", path, ...catalinaArguments(base)]);
   whenOver(() => tomcat.stop());

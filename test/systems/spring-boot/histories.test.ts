@@ -4,6 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { MINUTES } from "@session-mesh/rig";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { ROOT } from "../../kit/sources.js";
@@ -13,7 +14,7 @@ import { type Allowance, ALLOWANCES, compare, show } from "./histories/compare.j
 import { draw, SETUPS } from "./histories/history.js";
 import { Play } from "./histories/play.js";
 import { type Servers, startServers } from "../../kit/sites/spring-boot/servers.js";
-import { MINUTES, missing, Site } from "../../kit/sites/spring-boot/site.js";
+import { missing, Site } from "../../kit/sites/spring-boot/site.js";
 
 const RUNS = Number(process.env["SESSION_MESH_FUZZ_RUNS"] ?? (IS_EXHAUSTIVE ? 500 : 50));
 

@@ -1,6 +1,6 @@
 /** The rows of the Spring Boot guide's table: real libraries on two copies, without stickiness. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { freePort, whenOver } from "../../kit/index.js";
+import { freePort, MINUTES, whenOver } from "../../kit/index.js";
 import { hasChromium, launchChromium } from "../visualizer/browser/chromium.js";
 import {
   BOOT_3,
@@ -10,14 +10,7 @@ import {
   type Variant,
 } from "../../kit/sites/spring-boot/build.js";
 import { Provider } from "./provider.js";
-import {
-  type App,
-  missing,
-  MINUTES,
-  PASSWORD,
-  Shopper,
-  Site,
-} from "../../kit/sites/spring-boot/site.js";
+import { type App, missing, PASSWORD, Shopper, Site } from "../../kit/sites/spring-boot/site.js";
 
 const CLICKS = 6;
 

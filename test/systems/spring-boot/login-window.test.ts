@@ -1,10 +1,11 @@
 /** Spring Security on two servers, with requests that arrive while a login waits for the mesh. */
+import { MINUTES } from "@session-mesh/rig";
 import { Browser } from "session-mesh/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HeldWrites, WRITES } from "../tomcat/held-writes.js";
 import { BOOTS, Builder } from "../../kit/sites/spring-boot/build.js";
 import { PROPERTIES } from "../../kit/sites/spring-boot/servers.js";
-import { type App, MINUTES, missing, Site } from "../../kit/sites/spring-boot/site.js";
+import { type App, missing, Site } from "../../kit/sites/spring-boot/site.js";
 
 /** A browser on the pages of one of the set-ups in variants/histories. */
 class Visitor {

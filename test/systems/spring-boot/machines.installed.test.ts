@@ -2,10 +2,10 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { tempFolder, whenOver, whyNoNamespaces } from "../../kit/index.js";
+import { MINUTES, QUICK_JVM, tempFolder, whenOver, whyNoNamespaces } from "../../kit/index.js";
 import { copyPackages, openSite, type Server } from "../../kit/sites/machines.js";
-import { BOOT_4, Builder, QUICK_JVM } from "../../kit/sites/spring-boot/build.js";
-import { missing, MINUTES } from "../../kit/sites/spring-boot/site.js";
+import { BOOT_4, Builder } from "../../kit/sites/spring-boot/build.js";
+import { missing } from "../../kit/sites/spring-boot/site.js";
 
 const whyNot = missing ? undefined : await whyNoNamespaces();
 if (whyNot) process.stderr.write(`Spring Boot is not tested with the .deb: ${whyNot}\n`);

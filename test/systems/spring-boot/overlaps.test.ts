@@ -1,10 +1,11 @@
 /** Spring Security on two servers, with a slow request that overlaps a change of rights. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { MINUTES } from "@session-mesh/rig";
 import { Browser } from "session-mesh/testing";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BOOTS, Builder } from "../../kit/sites/spring-boot/build.js";
 import { PROPERTIES } from "../../kit/sites/spring-boot/servers.js";
-import { type App, MINUTES, missing, Site } from "../../kit/sites/spring-boot/site.js";
+import { type App, missing, Site } from "../../kit/sites/spring-boot/site.js";
 
 describe.skipIf(missing).each(BOOTS)("Boot %s", { timeout: 2 * MINUTES }, (boot) => {
   let [builder, site, grouped, ungrouped] = [] as unknown as [Builder, Site, App, App];

@@ -1,17 +1,10 @@
 /** Two copies of examples/spring-boot, without Actuator, restart one after the other. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { until, whenOver } from "../../kit/index.js";
+import { MINUTES, READINESS_PATH, until, whenOver } from "../../kit/index.js";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { BOOT_3, BOOT_4, Builder } from "../../kit/sites/spring-boot/build.js";
-import {
-  type App,
-  MINUTES,
-  missing,
-  READY,
-  Shopper,
-  Site,
-} from "../../kit/sites/spring-boot/site.js";
+import { type App, missing, Shopper, Site } from "../../kit/sites/spring-boot/site.js";
 
 /** One user stays through the whole deploy, and others come and go. */
 function startUsers(url: string) {
@@ -73,7 +66,7 @@ describe.skipIf(missing)("the example", { timeout: 10 * MINUTES }, () => {
         const slow = direct.browser.get(`${app.url}/slow?ms=3000`);
         await app.program.untilPrinted(/working for 3000/);
         const stopped = app.program.stop("SIGTERM");
-        await app.program.untilAnswers(app.url + READY, 503);
+        await app.program.untilAnswers(app.url + READINESS_PATH, 503);
         expect((await slow).text).toBe("done");
         await stopped;
         expect(app.program.output).not.toMatch(/SM_|ERROR/);

@@ -2,17 +2,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { Browser, until, whenOver } from "../../kit/index.js";
+import { Browser, MINUTES, READINESS_PATH, until, whenOver } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
 import { BOOT_3, BOOT_4, Builder, starter } from "../../kit/sites/spring-boot/build.js";
-import {
-  missing,
-  MINUTES,
-  PASSWORD,
-  READY,
-  Shopper,
-  Site,
-} from "../../kit/sites/spring-boot/site.js";
+import { missing, PASSWORD, Shopper, Site } from "../../kit/sites/spring-boot/site.js";
 
 interface Health {
   readonly components: { readonly sessionMesh: { readonly status: string } };
@@ -102,7 +95,7 @@ describe.skipIf(missing)("the starter", { timeout: 10 * MINUTES }, () => {
     );
     const app = await site.start(jar, 0, { ...NO_GRANT, "session-mesh.enabled": false });
     await new Shopper(app.url).logIn();
-    expect(await (await fetch(app.url + READY)).text()).not.toBe("ready\n");
+    expect(await (await fetch(app.url + READINESS_PATH)).text()).not.toBe("ready\n");
   });
 
   test("says so on Jetty", async () => {

@@ -1,6 +1,6 @@
 /** Spring Security's ways to end a user's sessions, and the readiness, on two copies of an app. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { until } from "../../kit/index.js";
+import { MINUTES, READINESS_PATH, until } from "../../kit/index.js";
 import { LinkedSidecars } from "../../kit/sidecars/linked-sidecars.js";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { PREVIOUS, PREVIOUS_VERSION } from "../compat/versions/build-release.js";
@@ -9,10 +9,8 @@ import { type Action, admin, Device, play } from "./devices.js";
 import { Provider } from "./provider.js";
 import {
   type App,
-  MINUTES,
   missing,
   type Properties,
-  READY,
   Shopper,
   Site,
 } from "../../kit/sites/spring-boot/site.js";
@@ -50,7 +48,7 @@ async function seen(app: App, { browser }: Shopper): Promise<string> {
 
 /** Our route, and Actuator's readiness and liveness. */
 function probes({ url }: App): Promise<number[]> {
-  const paths = [READY, "/actuator/health/readiness", "/actuator/health/liveness"];
+  const paths = [READINESS_PATH, "/actuator/health/readiness", "/actuator/health/liveness"];
   return Promise.all(paths.map(async (path) => (await fetch(url + path)).status));
 }
 

@@ -1,9 +1,9 @@
 /** A shop with session-scoped beans, for each CDI container. */
-import { execFileSync } from "node:child_process";
-import { cpSync, readdirSync } from "node:fs";
+import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { tempFolder, writeBase } from "../../kit/index.js";
+import { compileJava, tempFolder, writeFiles } from "../../kit/index.js";
 import { oneAtATime } from "../../kit/runner/one-at-a-time.js";
+import { fetchLibraries } from "../../kit/sites/maven.js";
 import { jarsOf } from "../../kit/sites/tomcats.js";
 
 const SOURCES = join(import.meta.dirname, "java/cdi/shop");
@@ -28,33 +28,20 @@ export async function buildCdiApp(
   extra?: string,
 ): Promise<string> {
   const cwd = tempFolder();
-  const dependencies = libraries.map((each) =>
-    each.replace(
-      /(.+):(.+):(.+)/,
-      "<dependency><groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version></dependency>",
-    ),
-  );
   const elements = listeners.map(
     (each) => `<listener><listener-class>${each}</listener-class></listener>`,
   );
-  writeBase(cwd, {
-    "pom.xml": `<project><modelVersion>4.0.0</modelVersion><groupId>shop</groupId><artifactId>shop</artifactId>
-      <version>1</version><dependencies>${dependencies.join("")}</dependencies></project>`,
+  writeFiles(cwd, {
     "WEB-INF/web.xml": `<web-app xmlns="https://jakarta.ee/xml/ns/jakartaee" version="6.0"><distributable/>
       ${elements.join("")}</web-app>`,
     "WEB-INF/classes/META-INF/beans.xml": "",
   });
-  const copy = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies";
-  await oneAtATime("maven", () =>
-    execFileSync("mvn", ["-B", "-q", copy, "-DoutputDirectory=WEB-INF/lib"], { cwd }),
-  );
-  const path = [...jarsOf("10"), "WEB-INF/lib/*"].join(":");
+  await oneAtATime("maven", () => fetchLibraries(join(cwd, "WEB-INF"), libraries));
   if (extra) cpSync(extra, cwd, { recursive: true });
-  const files = [SOURCES, ...(extra ? [extra] : [])].flatMap((folder) =>
-    readdirSync(folder, { recursive: true, encoding: "utf8" })
-      .filter((name) => name.endsWith(".java"))
-      .map((name) => join(folder, name)),
-  );
-  execFileSync("javac", ["-proc:none", "-cp", path, "-d", "WEB-INF/classes", ...files], { cwd });
+  compileJava(join(cwd, "WEB-INF/classes"), {
+    sources: [SOURCES, ...(extra ? [extra] : [])],
+    classPath: [...jarsOf("10"), join(cwd, "WEB-INF/lib/*")],
+    flags: ["-proc:none"],
+  });
   return cwd;
 }

@@ -1,8 +1,8 @@
 /** The session scope of both CDI containers, through a restart, an expiry and a failover. */
 import { expect, test } from "vitest";
-import { Browser } from "../../kit/index.js";
+import { Browser, MINUTES } from "../../kit/index.js";
 import { buildCdiApp, OPEN_WEB_BEANS, WELD } from "./cdi-apps.js";
-import { MINUTES, prepareMachines } from "./proxies/machines.js";
+import { prepareMachines } from "./proxies/machines.js";
 import { missingFor } from "../../kit/sites/tomcats.js";
 
 const missing = missingFor("10");

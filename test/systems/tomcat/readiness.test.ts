@@ -1,22 +1,20 @@
 /** The readiness route and the wait before a stop, in a Tomcat that deploys applications itself. */
-import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import {
   connectorXml,
   EAGER,
   freePort,
-  serverXml,
+  MINUTES,
+  READINESS_PATH,
   until,
   whenOver,
-  writeBase,
+  writeTomcatBase,
 } from "../../kit/index.js";
 import { startPatientSidecars } from "../../kit/sidecars/sidecars.js";
 import { portOf } from "./cluster.js";
 import { missingFor, type Release, TomcatFactory } from "../../kit/sites/tomcats.js";
-
-const ROUTE = "/META-INF/session-mesh/ready";
-const MINUTES = 60_000;
 
 async function startSite(release: Release, manager = "") {
   const factory = new TomcatFactory(release);
@@ -26,22 +24,26 @@ async function startSite(release: Release, manager = "") {
   const sidecar = sidecars[0]!;
   const base = factory.newBase();
   const port = await freePort();
-  writeBase(base, {
-    "conf/server.xml": serverXml({ connectors: connectorXml(port), engine: EAGER }),
-    "conf/context.xml": `<Context unloadDelay="100">
-      <Manager className="sessionmesh.tomcat.MeshManager" port="${portOf(sidecar)}" ${manager}/>
-    </Context>`,
+  const slow = factory.compiledApp("slow");
+  writeTomcatBase(base, {
+    connectors: connectorXml(port),
+    engine: EAGER,
+    context: 'unloadDelay="100"',
+    inContext: `<Manager className="sessionmesh.tomcat.MeshManager" port="${portOf(sidecar)}" ${manager}/>`,
+    copies: { "webapps/ROOT": slow, "webapps/shop": slow },
   });
   const app = (name: string): string => join(base, "webapps", name);
-  for (const name of ["ROOT", "shop"])
-    cpSync(factory.compiledApp("slow"), app(name), { recursive: true });
   const tomcat = await factory.startCatalina(base, port);
   const get = async (path: string): Promise<string> => {
     const response = await fetch(tomcat.url + path);
     return `${response.status} ${(await response.text()).trim()}`;
   };
   const untilRoute = (text: string) =>
-    until(`the route says ${text}`, async () => (await get(ROUTE)).includes(text), MINUTES);
+    until(
+      `the route says ${text}`,
+      async () => (await get(READINESS_PATH)).includes(text),
+      MINUTES,
+    );
   /** Resolves once the request runs, with its future answer. */
   const begin = async (path: string): Promise<{ answer: Promise<string> }> => {
     const count = tomcat.log().split("working").length;
@@ -86,7 +88,7 @@ describe.skipIf(missing)("the readiness route", { timeout: 5 * MINUTES }, () => 
     expect(await get("/work?ms=0")).toBe("200 done");
     const logged = tomcat.log().length;
     await until("requests fail", async () => (await get("/work?ms=0")).startsWith("503"));
-    expect(await get(ROUTE)).toMatch(/^503/);
+    expect(await get(READINESS_PATH)).toMatch(/^503/);
     await until("Tomcat logs it", () => /GET \/work.*SM_TOMCAT_SIDECAR/.test(tomcat.log()));
     expect(tomcat.log().slice(logged)).not.toContain("\tat ");
   });

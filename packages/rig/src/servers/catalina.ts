@@ -1,19 +1,38 @@
 /** A CATALINA_BASE, and the Tomcat that runs from it. */
-import { mkdirSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { cpSync, mkdirSync } from "node:fs";
+import { basename, join } from "node:path";
+import { writeFiles } from "../folders.js";
 import type { Program } from "../processes/program.js";
 
 export const START_DEADLINE_MS = 300_000;
 
-/** What differs between the servers of the tests, each as XML. */
-interface Server {
+/** The route that a balancer checks. */
+export const READINESS_PATH = "/META-INF/session-mesh/ready";
+
+/** What differs between Tomcats. Strings are XML. */
+interface Base {
   readonly connectors: string;
-  /** Attributes of the Server and of the Engine. */
+  readonly shutdownPort?: number;
+  /** Attributes of the Server, the Engine and the Host. */
   readonly server?: string;
   readonly engine?: string;
+  readonly host?: string;
   /** Realms, valves or a cluster. */
   readonly inEngine?: string;
+  /** Attributes and elements of the Context in conf/context.xml. */
+  readonly context?: string;
+  readonly inContext?: string;
+  /** Changes the finished server.xml. */
+  readonly editServer?: (xml: string) => string;
+  /** Further files, by their paths within the base. They replace those of the same path. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** Files and folders that are copied, by their paths within the base. */
+  readonly copies?: Readonly<Record<string, string>>;
+  readonly jars?: readonly string[];
 }
+
+/** Spares Tomcat the search for tag libraries in its own jars. */
+export const NO_SCAN = '<JarScanner scanClassPath="false"/>';
 
 /** Makes Tomcat notice a new WAR within a second. */
 export const EAGER = 'backgroundProcessorDelay="1"';
@@ -23,23 +42,24 @@ export function connectorXml(port: number | string, attributes = ""): string {
   return `<Connector address="127.0.0.1" port="${port}" ${attributes}/>`;
 }
 
-/** A server with one host, which deploys what is in webapps. */
-export function serverXml({ connectors, server = "", engine = "", inEngine = "" }: Server): string {
-  return `<Server port="-1" ${server}><Service name="Catalina">
+/** Writes the base of a server with one host, which deploys what is in webapps. */
+export function writeTomcatBase(base: string, options: Base): void {
+  const { connectors, shutdownPort = -1, server = "", engine = "", host = "" } = options;
+  const { inEngine = "", context = "", inContext = "", editServer = String } = options;
+  for (const name of ["lib", "logs", "webapps", "work"])
+    mkdirSync(join(base, name), { recursive: true });
+  writeFiles(base, {
+    "conf/server.xml":
+      editServer(`<Server port="${shutdownPort}" ${server}><Service name="Catalina">
     ${connectors}
     <Engine name="Catalina" defaultHost="localhost" ${engine}>
-    ${inEngine}<Host name="localhost" appBase="webapps"/></Engine></Service></Server>`;
-}
-
-/** Writes files by their paths within `base`. */
-export function writeBase(
-  base: string,
-  files: Record<string, string | Buffer>,
-  mode?: number,
-): void {
-  for (const [path, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(base, path)), { recursive: true });
-    writeFileSync(join(base, path), content, { mode });
+    ${inEngine}<Host name="localhost" appBase="webapps"${host && ` ${host}`}/></Engine></Service></Server>`),
+    "conf/context.xml": `<Context${context && ` ${context}`}>${inContext}</Context>`,
+    ...options.files,
+  });
+  const jars = (options.jars ?? []).map((jar) => [`lib/${basename(jar)}`, jar] as const);
+  for (const [path, source] of [...jars, ...Object.entries(options.copies ?? {})]) {
+    cpSync(source, join(base, path), { recursive: true, dereference: true });
   }
 }
 

@@ -4,7 +4,6 @@
  *   main    ─▶ either machine, whichever is next       what all users come in by
  *   side 1  ─▶ machine 1 alone,   side 2 ─▶ machine 2  while the machines are cut off one another
  */
-import { writeFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -12,9 +11,9 @@ import { SERVER_HEADER } from "../http/balancer.js";
 import { freePort } from "../network/ports.js";
 import { Daemon } from "../processes/daemon.js";
 import type { Reaper } from "../processes/reaper.js";
-import { programPath } from "../servers/debian.js";
+import { READINESS_PATH } from "../servers/catalina.js";
+import { haproxyCommand, haproxyDefaults } from "../servers/proxies.js";
 import { until } from "../until.js";
-import { READINESS_PATH } from "./apache.js";
 import type { Machine, Machines } from "./machines.js";
 
 /** The header with the number of retries: "0", "2", or "+2" if they went to another machine. */
@@ -60,11 +59,10 @@ export class Haproxy {
     const { folder, reaper } = options;
     const ports = [await freePort(), await freePort(), await freePort(), await freePort()];
     const adminSocket = join(folder, "haproxy.sock");
-    const file = join(folder, "haproxy.cfg");
-    await writeFile(file, configuration(machines, { ...options, ports, adminSocket }));
+    const lines = configuration(machines, { ...options, ports, adminSocket });
     const daemon = new Daemon({
       name: "haproxy",
-      command: [programPath("haproxy"), "-db", "-f", file],
+      command: haproxyCommand(folder, lines),
       namespace: undefined,
       logFile: join(folder, "haproxy.log"),
       reaper,
@@ -158,11 +156,7 @@ ${frontendLines(ports[one.number])}
   stats socket ${adminSocket} level admin
   maxconn 4096
   nbthread 1
-defaults
-  mode http
-  timeout connect 5s
-  timeout client 50s
-  timeout server 50s
+${haproxyDefaults()}
 frontend site
 ${frontendLines(ports[0])}
   default_backend shop

@@ -1,6 +1,6 @@
 /** Runs one machine's sidecar with `session-mesh serve` and a configuration file. */
 import { execFile } from "node:child_process";
-import { writeFile } from "node:fs/promises";
+import { writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -32,15 +32,10 @@ export class Sidecar {
   readonly #options: SidecarOptions;
   #daemon: Daemon | undefined;
 
-  private constructor(options: SidecarOptions) {
-    this.#options = options;
-  }
-
   /** Writes its configuration. It does not run yet. */
-  static async create(options: SidecarOptions): Promise<Sidecar> {
-    const sidecar = new Sidecar(options);
-    await writeFile(sidecar.#file, `${JSON.stringify(sidecar.#configuration(), null, 2)}\n`);
-    return sidecar;
+  constructor(options: SidecarOptions) {
+    this.#options = options;
+    writeFileSync(this.#file, `${JSON.stringify(this.#configuration(), null, 2)}\n`);
   }
 
   get name(): string {
@@ -106,10 +101,4 @@ export class Sidecar {
 export async function tomcatJar(folder: string): Promise<string> {
   await run(process.execPath, [SESSION_MESH, "tomcat-jar", folder]);
   return join(folder, "session-mesh-tomcat10.jar");
-}
-
-/** Writes the same jars. Resolves to the one that goes into the shop. */
-export async function collectionsJar(folder: string): Promise<string> {
-  await tomcatJar(folder);
-  return join(folder, "session-mesh-collections.jar");
 }

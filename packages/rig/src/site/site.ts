@@ -7,8 +7,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { send } from "../http/http-client.js";
 import type { Daemon } from "../processes/daemon.js";
 import type { Reaper } from "../processes/reaper.js";
+import { READINESS_PATH } from "../servers/catalina.js";
 import { until } from "../until.js";
-import { proxyLines, READINESS_PATH, startApache } from "./apache.js";
+import { proxyLines, startApache } from "./apache.js";
 import { Haproxy } from "./haproxy.js";
 import { type Machine, type Machines, openMachines } from "./machines.js";
 import {
@@ -181,10 +182,8 @@ async function openPlace(
   const secretFile = join(folder, `secret-${machine.number}`);
   await writeFile(secretFile, secret);
   const isMesh = manager === "mesh";
-  const sidecar = isMesh
-    ? await Sidecar.create({ machine, others, folder, secret, reaper })
-    : undefined;
-  const tomcat = await Tomcat.create({
+  const sidecar = isMesh ? new Sidecar({ machine, others, folder, secret, reaper }) : undefined;
+  const tomcat = new Tomcat({
     machine,
     folder: join(folder, `tomcat-${machine.number}`),
     manager: isMesh
@@ -196,7 +195,7 @@ async function openPlace(
   });
   // Other managers have no readiness route, so the application answers.
   const checkedPath = isMesh ? READINESS_PATH : "/readyz";
-  const apache = await startApache(machine, {
+  const apache = startApache(machine, {
     folder: join(folder, `httpd-${machine.number}`),
     proxy: options.hasPlainProxies
       ? `ProxyPass / http://127.0.0.1:${machine.ports.tomcat}/\n`

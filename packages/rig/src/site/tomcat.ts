@@ -1,11 +1,14 @@
 /**
  * Tomcat on one machine: a base folder of its own on Debian's Tomcat, and the process.
  */
-import { cp, mkdir, rename, rm, writeFile } from "node:fs/promises";
+import { mkdirSync } from "node:fs";
+import { cp, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { Daemon } from "../processes/daemon.js";
 import type { Reaper } from "../processes/reaper.js";
+import { connectorXml, NO_SCAN, writeTomcatBase } from "../servers/catalina.js";
 import { TOMCAT_HOME } from "../servers/debian.js";
+import { SMALL_JVM } from "../servers/java.js";
 import type { Machine } from "./machines.js";
 import type { ManagerXml } from "./session-managers.js";
 import { SESSION_MESH } from "./sidecar.js";
@@ -21,33 +24,26 @@ interface TomcatOptions {
   readonly reaper: Reaper;
 }
 
-/** Options for a quick start and little memory, because all processes share a few cores. */
-const JVM_OPTIONS = ["-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
-
 /** A Tomcat, running or not. */
 export class Tomcat {
   readonly #options: TomcatOptions;
   #daemon: Daemon | undefined;
 
-  private constructor(options: TomcatOptions) {
-    this.#options = options;
-  }
-
   /** Writes its base folder. It does not run yet, and serves nothing. */
-  static async create(options: TomcatOptions): Promise<Tomcat> {
+  constructor(options: TomcatOptions) {
     const { folder, machine, manager, jars } = options;
-    for (const part of ["conf", "lib", "logs", "temp", "webapps", "work"]) {
-      await mkdir(join(folder, part), { recursive: true });
-    }
-    await writeFile(join(folder, "conf/server.xml"), serverXml(machine, manager));
-    await writeFile(join(folder, "conf/context.xml"), contextXml(manager));
-    await writeFile(join(folder, "conf/web.xml"), EMPTY_WEB_XML);
-    await cp(
-      join(TOMCAT_HOME, "etc/catalina.properties"),
-      join(folder, "conf/catalina.properties"),
-    );
-    for (const jar of jars) await cp(jar, join(folder, "lib", jar.split("/").at(-1) ?? ""));
-    return new Tomcat(options);
+    this.#options = options;
+    writeTomcatBase(folder, {
+      connectors: connectorXml(machine.ports.tomcat, 'protocol="HTTP/1.1" bindOnInit="false"'),
+      inEngine: manager.engine,
+      inContext: NO_SCAN + manager.context,
+      files: {
+        "conf/web.xml": '<web-app xmlns="https://jakarta.ee/xml/ns/jakartaee" version="5.0"/>',
+      },
+      copies: { "conf/catalina.properties": join(TOMCAT_HOME, "etc/catalina.properties") },
+      jars,
+    });
+    mkdirSync(join(folder, "temp"));
   }
 
   get name(): string {
@@ -103,7 +99,7 @@ export class Tomcat {
     const bootstrap = ["org.apache.catalina.startup.Bootstrap", "start"];
     const daemon = new Daemon({
       name: this.name,
-      command: ["java", ...JVM_OPTIONS, ...defined, "-cp", jars.join(":"), ...bootstrap],
+      command: ["java", ...SMALL_JVM, ...defined, "-cp", jars.join(":"), ...bootstrap],
       namespace: machine.namespace,
       logFile: join(folder, "logs/catalina.out"),
       reaper,
@@ -111,30 +107,4 @@ export class Tomcat {
     this.#daemon = daemon;
     return daemon;
   }
-}
-
-const EMPTY_WEB_XML = `<?xml version="1.0" encoding="UTF-8"?>
-<web-app xmlns="https://jakarta.ee/xml/ns/jakartaee" version="5.0"/>
-`;
-
-function serverXml({ ports }: Machine, { engine }: ManagerXml): string {
-  return `<?xml version="1.0" encoding="UTF-8"?>
-<Server port="-1">
-  <Service name="Catalina">
-    <Connector address="127.0.0.1" port="${ports.tomcat}" protocol="HTTP/1.1" bindOnInit="false"/>
-    <Engine name="Catalina" defaultHost="localhost">
-    ${engine}
-      <Host name="localhost" appBase="webapps"/>
-    </Engine>
-  </Service>
-</Server>
-`;
-}
-
-function contextXml({ context }: ManagerXml): string {
-  return `<?xml version="1.0" encoding="UTF-8"?>
-<Context>
-  <JarScanner scanClassPath="false"/>
-${context}</Context>
-`;
 }

@@ -1,5 +1,5 @@
 /** Builds examples/spring-boot, and variants of it, with Maven and the folder that `pack` writes. */
-import { execFile, execFileSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
   cpSync,
@@ -15,13 +15,13 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { scratchDirectory } from "@session-mesh/rig";
 import { writeMavenRepository } from "../../../../scripts/maven.js";
 import { oneAtATime } from "../../runner/one-at-a-time.js";
 import { IS_EXHAUSTIVE } from "../../runner/repetition.js";
 import { ROOT } from "../../sources.js";
 import { PACKAGES } from "../../packed/packing.js";
+import { dependencyXml, runMaven } from "../maven.js";
 
 export const BOOT_3 = "3.5.16";
 export const BOOT_4 = "4.2.0";
@@ -29,10 +29,8 @@ export const BOOT_4 = "4.2.0";
 /** For what differs little between the two. `.ci/run spring` repeats it on both. */
 export const BOOTS = IS_EXHAUSTIVE ? [BOOT_3, BOOT_4] : [BOOT_4];
 
-/** A program that runs for seconds is done before the JVM's best code would be. */
-export const QUICK_JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
-
 const MODULES = ["packages/tomcat", "packages/spring-boot-starter"];
+const PACKAGE = ["--strict-checksums", "-Dmaven.test.skip", "package"];
 const EXAMPLE = join(ROOT, "examples/spring-boot");
 const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
@@ -106,7 +104,10 @@ export class Builder {
     }
     let pom = readFileSync(join(EXAMPLE, "pom.xml"), "utf8")
       .replace(BOOT_4, boot)
-      .replace("</dependencies>", () => `${dependencies.map(toXml).join("")}</dependencies>`);
+      .replace(
+        "</dependencies>",
+        () => `${dependencies.map(dependencyXml).join("")}</dependencies>`,
+      );
     if (sources.includes("delta")) pom = addDeltaManager(pom);
     if (isBare) pom = pom.replaceAll(/<dependency>\s*\S+\s*\S+-(security|thymeleaf)\S+\s*\S+/g, "");
     writeFileSync(join(project, "pom.xml"), editPom(pom));
@@ -121,7 +122,7 @@ export class Builder {
     const archive = ["archive", "-o", join(cwd, "all.tar"), commit, "pom.xml", ...MODULES];
     execFileSync("git", archive, { cwd: ROOT });
     execFileSync("tar", ["-xf", "all.tar"], { cwd });
-    await oneAtATime("maven", () => buildWithMaven(cwd));
+    await oneAtATime("maven", () => runMaven(cwd, ...PACKAGE));
     const libraries = MODULES.map((module) => {
       const built = readdirSync(join(cwd, module, "target")).find((name) => name.endsWith(".jar"))!;
       const library = `BOOT-INF/lib/${built.replace(/\d.*/, version)}.jar`;
@@ -143,31 +144,16 @@ function buildOnce(project: string, kept: string): Promise<void> {
   const target = join(project, "target");
   return oneAtATime("maven", async () => {
     if (existsSync(kept)) return cpSync(kept, target, { recursive: true });
-    await buildWithMaven(project);
+    await runMaven(project, ...PACKAGE);
     cpSync(target, `${kept}-draft`, { recursive: true });
     renameSync(`${kept}-draft`, kept);
   });
 }
 
-/** Callers take turns, because two runs of Maven 3.8 can damage what both download. */
-async function buildWithMaven(cwd: string): Promise<void> {
-  const words = ["--batch-mode", "--quiet", "--strict-checksums", "-Dmaven.test.skip", "package"];
-  const env = { ...process.env, MAVEN_OPTS: QUICK_JVM.join(" ") };
-  await promisify(execFile)("mvn", words, { cwd, env }).catch((error) => {
-    throw new Error(`Maven has failed:\n${error.stdout}${error.stderr}`);
-  });
-}
-
-function toXml(dependency: string): string {
-  const [group, artifact, number] = dependency.split(":");
-  const pinned = number ? `<version>${number}</version>` : "";
-  return `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId>${pinned}</dependency>`;
-}
-
 /** Boot's Tomcat comes without clustering, so this takes Debian's jars. Returns the new POM. */
 function addDeltaManager(pom: string): string {
   const jars = ["catalina-ha", "tribes"].map((name) =>
-    toXml(`debian:${name}:1`).replace(
+    dependencyXml(`debian:${name}:1`).replace(
       "</dependency>",
       `<scope>system</scope><systemPath>/usr/share/java/tomcat10-${name}.jar</systemPath>$&`,
     ),

@@ -2,14 +2,18 @@
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { freePort, Program, scratchDirectory } from "@session-mesh/rig";
+import {
+  freePort,
+  MINUTES,
+  Program,
+  QUICK_JVM,
+  READINESS_PATH,
+  scratchDirectory,
+} from "@session-mesh/rig";
 import { type Answer, Browser } from "session-mesh/testing";
 import type { LinkedSidecars } from "../../sidecars/linked-sidecars.js";
 import { type Sidecar, startPatientSidecars } from "../../sidecars/sidecars.js";
-import { QUICK_JVM } from "./build.js";
 
-export const READY = "/META-INF/session-mesh/ready";
-export const MINUTES = 60_000;
 export const PASSWORD = "the-password-of-the-sidecars";
 
 /** Why nothing here can run, if so. */
@@ -114,7 +118,7 @@ listen shop
   bind 127.0.0.1:${port}
   balance roundrobin
   option http-server-close
-  option httpchk GET ${READY}
+  option httpchk GET ${READINESS_PATH}
   http-response set-header Served-By %s
 ${apps.map((app) => `  server ${app.port} 127.0.0.1:${app.port} ${check}\n`).join("")}`;
     const url = `http://127.0.0.1:${port}`;

@@ -5,7 +5,13 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type Program, scratchDirectory, until, whyNoNamespaces } from "../../../kit/index.js";
+import {
+  MINUTES,
+  type Program,
+  scratchDirectory,
+  until,
+  whyNoNamespaces,
+} from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
 import {
   copyPackages,
@@ -16,7 +22,6 @@ import {
 } from "../../../kit/sites/machines.js";
 import { liveThrough } from "./recovery.suite.js";
 
-const MINUTES = 60_000;
 const CONTEXT = "/etc/tomcat10/context.xml";
 const TOKEN = "/etc/session-mesh/join-token";
 

@@ -14,6 +14,7 @@ import { WebSocket } from "ws";
 import {
   Browser,
   listen,
+  MINUTES,
   PortBlock,
   Program,
   scratchDirectory,
@@ -34,7 +35,6 @@ import {
 } from "./example-apps.js";
 import { npmPackage } from "../../../kit/packed/packing.js";
 
-const MINUTES = 60_000;
 const NAMES = Object.keys(EXAMPLES) as Example[];
 const scratch = scratchDirectory();
 const folderOf = (name: string): string => join(scratch.path, name);

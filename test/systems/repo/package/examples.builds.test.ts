@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import {
   Browser,
   freePort,
+  MINUTES,
   Program,
   scratchDirectory,
   startNode,
@@ -20,7 +21,6 @@ import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.j
 import { canRunExamples, environment, EXAMPLES, install, run } from "./example-apps.js";
 import { npmPackage } from "../../../kit/packed/packing.js";
 
-const MINUTES = 60_000;
 vi.setConfig({ testTimeout: 10 * MINUTES, hookTimeout: 15 * MINUTES });
 
 /** Node's arguments for each dev server. */

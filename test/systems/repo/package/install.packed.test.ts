@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test, type TestContext } from "vitest";
 import { repositoryFields } from "../../../../scripts/repository-fields.js";
-import { Browser, freePort, Program } from "../../../kit/index.js";
+import { Browser, freePort, MINUTES, Program } from "../../../kit/index.js";
 import { npmPackage } from "../../../kit/packed/packing.js";
 
 const run = promisify(execFile);
@@ -39,7 +39,6 @@ const WANTED = [
   // The types of Koa do not fit those of a later one.
   "content-disposition@1.0.1",
 ];
-const MINUTES = 60_000;
 
 let folder = "";
 let file = "";

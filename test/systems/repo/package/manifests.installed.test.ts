@@ -11,6 +11,7 @@ import { load, loadAll } from "js-yaml";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { loadConfig } from "../../../../packages/sidecar/src/config/load.js";
 import {
+  MINUTES,
   type Program,
   scratchDirectory,
   tempFolder,
@@ -54,7 +55,6 @@ interface Resource {
   readonly spec?: { readonly clusterIP?: string; readonly template?: { readonly spec: PodSpec } };
 }
 
-const MINUTES = 60_000;
 const whyNot = await whyNoNamespaces();
 if (whyNot) process.stderr.write(`The manifests are not run: ${whyNot}\n`);
 

@@ -1,7 +1,7 @@
 /** Starts the test application of each language with the code of a recipe, in its usual server. */
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { freePort, Program } from "@session-mesh/rig";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { freePort, nginxCommand, Program, writeFiles } from "@session-mesh/rig";
 import { type AppCommand, type AppProcess, startApp } from "../../../kit/processes/app-process.js";
 import { ROOT } from "../../../kit/sources.js";
 
@@ -15,16 +15,6 @@ export const PROGRAMS = {
   nginx: "/usr/sbin/nginx",
 };
 
-/** For a working directory that has the result of `nginxConf` as `conf`. */
-export const NGINX_ARGS = ["-p", ".", "-c", "conf", "-e", "stderr"];
-
-export function nginxConf(http: string): string {
-  const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map(
-    (name) => `${name}_temp_path ${name};`,
-  );
-  return `daemon off; master_process off; pid pid; events {} http { access_log off; ${paths.join(" ")} ${http} }`;
-}
-
 /** php-fpm behind nginx. */
 export async function startPhp(ini: string): Promise<AppProcess> {
   const [fpmAddress, port] = [`127.0.0.1:${await freePort()}`, await freePort()];
@@ -32,14 +22,17 @@ export async function startPhp(ini: string): Promise<AppProcess> {
     "php.ini": ini,
     "fpm.conf": `[global]\nerror_log = fpm.log
 [www]\nlisten = ${fpmAddress}\npm = static\npm.max_children = ${THREADS}\n`,
-    conf: nginxConf(`server { listen 127.0.0.1:${port}; location / {
+  });
+  const [nginxPath = "", ...nginxArgs] = nginxCommand(
+    cwd,
+    `server { listen 127.0.0.1:${port}; location / {
       include /etc/nginx/fastcgi_params;
       fastcgi_param SCRIPT_FILENAME "${APPS}/index.php";
-      fastcgi_pass ${fpmAddress}; } }`),
-  });
+      fastcgi_pass ${fpmAddress}; } }`,
+  );
   const fpmArgs = ["-FR", "-p", cwd, "-y", join(cwd, "fpm.conf"), "-c", cwd];
   const fpm = new Program(PROGRAMS.fpm, fpmArgs, { cwd, detached: true });
-  const nginx = new Program(PROGRAMS.nginx, NGINX_ARGS, { cwd });
+  const nginx = new Program(nginxPath, nginxArgs);
   const origin = `http://127.0.0.1:${port}`;
   const stop = () => Promise.all([fpm.stop(), nginx.stop()]).then(() => remove(cwd));
   await fpm.untilAnswers(origin, 200).catch(async (failure: unknown) => {
@@ -89,10 +82,7 @@ export function startExpress(code: string): Promise<AppProcess> {
 /** The folder is in a place where its files can import test packages. */
 function folderWith(files: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(join(ROOT, "test/node_modules/.interop-"));
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), text);
-  }
+  writeFiles(folder, files);
   return folder;
 }
 

@@ -1,9 +1,17 @@
 /** A site that follows "Run the site" in the recipes: php-fpm and gunicorn, behind HAProxy and nginx. */
-import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { freePort, Program, tempFolder, until, whenOver } from "../../../kit/index.js";
+import { chmodSync, existsSync, readFileSync } from "node:fs";
+import {
+  freePort,
+  nginxCommand,
+  Program,
+  tempFolder,
+  until,
+  whenOver,
+  writeFiles,
+} from "../../../kit/index.js";
 import { BUILT, SidecarProcess } from "../../../kit/sidecars/sidecars.js";
-import { NGINX_ARGS, nginxConf, PROGRAMS } from "./apps.js";
+import { serveNginx, startHaproxy } from "../../../kit/sites/proxies.js";
+import { PROGRAMS } from "./apps.js";
 import { aimedAt, RECIPE_ADMIN_PORT, recipeBlocks } from "./recipe.js";
 
 export const APPS = ["php", "django"] as const;
@@ -21,7 +29,7 @@ const source = (name: string): string =>
 function folderWith(files: Readonly<Record<string, string>>): string {
   const folder = tempFolder();
   chmodSync(folder, 0o755);
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  writeFiles(folder, files);
   return folder;
 }
 
@@ -32,7 +40,8 @@ function start(name: keyof typeof PROGRAMS, cwd: string, ...args: string[]): Pro
 }
 
 function startNginx(http: string): Program {
-  return start("nginx", folderWith({ conf: nginxConf(http) }), ...NGINX_ARGS);
+  const folder = folderWith({});
+  return start("nginx", folder, ...nginxCommand(folder, http).slice(1));
 }
 
 const PORTS = [...APPS, "mesh", "redis", "admin", "fpm", "gunicorn"] as const;
@@ -123,22 +132,15 @@ session.use_strict_mode = 1\nmax_execution_time = 0\nauto_prepend_file = guard.p
 }
 
 /** Resolves to its URL. */
-export async function startBalancer(
+export function startBalancer(
   kind: "haproxy" | "nginx",
   app: App,
   [one, two]: readonly [Machine, Machine],
 ): Promise<string> {
-  const address = `127.0.0.1:${await freePort()}`;
   const ports = [one.ports[app], two.ports[app]];
   const recipe = block(kind)
     .replaceAll(/[\d.]{7,}:\d+/g, () => `127.0.0.1:${ports.shift()}`)
-    .replaceAll(HEALTH_PAGES.php, HEALTH_PAGES[app])
-    .replace(/listen \d+/, `listen ${address}`);
-  const conf = `global\nmaxconn 200
-    defaults\nmode http\ntimeout connect 5s\ntimeout client 50s\ntimeout server 50s
-    frontend site\nbind ${address}\ndefault_backend shop\n${recipe}`;
-  const program =
-    kind === "nginx" ? startNginx(recipe) : start(kind, folderWith({ conf }), "-db", "-f", "conf");
-  await program.untilAnswers(`http://${address}`, 200);
-  return `http://${address}`;
+    .replaceAll(HEALTH_PAGES.php, HEALTH_PAGES[app]);
+  if (kind === "haproxy") return startHaproxy(recipe, "/");
+  return serveNginx((address) => recipe.replace(/listen \d+/, `listen ${address}`), "/");
 }

@@ -6,8 +6,8 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { Browser, Program, runNode, tempFolder } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { BUILT } from "../../../kit/sidecars/sidecars.js";
+import { missingProxy, startHaproxy } from "../../../kit/sites/proxies.js";
 import { writeTools } from "../../../kit/sites/shipped-scripts.js";
-import { missingProxy, startHaproxy } from "../proxies/proxies.js";
 import { answerOf, type Machine, PATIENCE_MS } from "./machine.js";
 import { missing, shareSite } from "./site.js";
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { Browser, runNode } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { BUILT } from "../../../kit/sidecars/sidecars.js";
-import { missingProxy, startHaproxy } from "../proxies/proxies.js";
+import { missingProxy, startHaproxy } from "../../../kit/sites/proxies.js";
 import { answerOf, PATIENCE_MS } from "./machine.js";
 import { answersDuring, missing, RELEASES, shareSite, WHOLE } from "./site.js";
 import { classesWith } from "./wars.js";

@@ -1,16 +1,18 @@
 /** A Tomcat with the shop, as an administrator runs it: under its own user, with its log in a file. */
 import { execFileSync, spawn } from "node:child_process";
-import { copyFileSync, mkdirSync, openSync, readFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { openSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import {
   catalinaArguments,
   connectorXml,
   EAGER,
   freePort,
+  NO_SCAN,
   Program,
-  serverXml,
+  QUICK_JVM,
   until,
-  writeBase,
+  writeFiles,
+  writeTomcatBase,
 } from "@session-mesh/rig";
 import { runningTomcats } from "../../../../apps/cli/src/tomcat/local/processes.js";
 import { findRunningTomcat } from "../../../../apps/cli/src/tomcat/local/running-tomcat.js";
@@ -49,42 +51,27 @@ export class Machine {
     const manager = managerWith('allow="*"');
     const port = await freePort();
     this.url = `http://127.0.0.1:${port}`;
-    // Only the running Tomcat can tell its port.
-    this.write("conf/connector.xml", connectorXml("${http.port}", 'bindOnInit="false"'));
-    const server = serverXml({
+    const jar = `session-mesh-tomcat${release === "9" ? 9 : 10}.jar`;
+    writeTomcatBase(this.base, {
       server: 'portOffset="1"',
       connectors: "&connector;",
       engine: EAGER,
       inEngine: '<Valve className="org.apache.catalina.valves.RemoteIpValve"/>',
+      editServer: (xml) => `<!DOCTYPE Server [<!ENTITY connector SYSTEM "connector.xml">]>\n${xml}`,
+      inContext: NO_SCAN + manager,
+      files: {
+        // Only the running Tomcat can tell its port.
+        "conf/connector.xml": connectorXml("${http.port}", 'bindOnInit="false"'),
+        "conf/catalina.properties": `common.loader="\${catalina.base}/lib/*.jar"\r\nmesh.port = ${sidecarPort}\r\n`,
+        "conf/key": "a key of thirty-two characters or more",
+        "logs/catalina.out": "",
+      },
+      copies: { "webapps/shop.war": war },
+      jars: [join(ROOT, "packages/tomcat/dist/jars", jar), ...jarsOf(release), JSP_COMPILER],
     });
-    this.write(
-      "conf/server.xml",
-      `<!DOCTYPE Server [<!ENTITY connector SYSTEM "connector.xml">]>\n${server}`,
-    );
-    this.write(
-      "conf/catalina.properties",
-      `common.loader="\${catalina.base}/lib/*.jar"\r\nmesh.port = ${sidecarPort}\r\n`,
-    );
-    this.write("conf/key", "a key of thirty-two characters or more");
-    this.write(
-      "conf/context.xml",
-      `<Context><JarScanner scanClassPath="false"/>${manager}</Context>`,
-    );
-    this.write("logs/catalina.out", "");
-    for (const name of ["lib", "webapps"]) mkdirSync(join(this.base, name));
-    const jar = `session-mesh-tomcat${release === "9" ? 9 : 10}.jar`;
-    copyFileSync(join(ROOT, "packages/tomcat/dist/jars", jar), join(this.base, "lib", jar));
-    for (const each of [...jarsOf(release), JSP_COMPILER])
-      copyFileSync(each, join(this.base, "lib", basename(each)));
-    copyFileSync(war, this.war);
     this.handOver(".");
     const log = openSync(join(this.base, "logs/catalina.out"), "a");
-    const flags = [
-      "-XX:TieredStopAtLevel=1",
-      "-XX:+UseSerialGC",
-      "-Xmx1g",
-      `-Dhttp.port=${port - 1}`,
-    ];
+    const flags = [...QUICK_JVM, "-Xmx1g", `-Dhttp.port=${port - 1}`];
     spawn("java", [...flags, "-cp", "lib/*", ...catalinaArguments(this.base)], {
       ...USER,
       cwd: this.base,
@@ -107,7 +94,7 @@ export class Machine {
   }
 
   write(path: string, text: string): void {
-    writeBase(this.base, { [path]: text });
+    writeFiles(this.base, { [path]: text });
   }
 
   /** Gives a file or a folder to Tomcat's user. */

@@ -8,6 +8,7 @@ import { bundled } from "../../../kit/processes/bundled.js";
 import { freePort, Program, tempFolder } from "../../../kit/index.js";
 import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { BUILT, type Sidecar } from "../../../kit/sidecars/sidecars.js";
+import { startApache } from "../../../kit/sites/proxies.js";
 import { ROOT } from "../../../kit/sources.js";
 import { Browser } from "../browser.js";
 import { portOf, whilePaused } from "../cluster.js";
@@ -343,7 +344,7 @@ function operation(started: () => MeshSite): void {
   });
 
   test("the guide's Apache configuration serves pages and WebSockets of both Tomcats", async () => {
-    const apache = await startApache(started().site);
+    const apache = await startPrintedApache(started().site);
     const user = new Browser();
     await user.get(apache, "/login?name=ada");
     for (let turn = 0; turn < 2; turn++) {
@@ -429,30 +430,17 @@ function guide(): string {
 }
 
 /** Apache with the modules of the guide, and the lines that its command prints. */
-async function startApache([first, second]: Site): Promise<Tomcat> {
-  const [folder, port] = [tempFolder(), await freePort()];
+async function startPrintedApache([first, second]: Site): Promise<Tomcat> {
   const [, modules = ""] = /^a2enmod ([\w ]+)$/m.exec(guide()) ?? [];
   const command = [...BUILT, "apache", "10.0.0.5", "10.0.0.6", "--app", "/shop"];
   const lines = execFileSync(process.execPath, command, { encoding: "utf8" });
-  const loaded = ["mpm_event", "authz_core", "authz_host", "alias", ...modules.split(" ")].map(
-    (name) => `LoadModule ${name}_module /usr/lib/apache2/modules/mod_${name}.so`,
+  // The fallback members have a 0 before their ports.
+  const own = lines.replace(
+    /http:\/\/10\.0\.0\.([56]):(0?)8080/g,
+    (_, machine: string, zero: string) =>
+      (machine === "5" ? first : second).url.replace(/\d+$/, (port) => zero + port),
   );
-  const configuration = [
-    `ServerName shop\nListen 127.0.0.1:${port}\nPidFile ${folder}/pid\nErrorLog ${folder}/log`,
-    `DefaultRuntimeDir ${folder}\nStartServers 1`,
-    process.getuid?.() === 0 ? "User www-data\nGroup www-data" : "",
-    ...loaded,
-    // The fallback members have a 0 before their ports.
-    lines.replace(/http:\/\/10\.0\.0\.([56]):(0?)8080/g, (_, machine: string, zero: string) =>
-      (machine === "5" ? first : second).url.replace(/\d+$/, (own) => zero + own),
-    ),
-  ];
-  expect(configuration.join("\n")).not.toContain("10.0.0.");
-  writeFileSync(join(folder, "httpd.conf"), configuration.join("\n"));
-  const words = ["-d", folder, "-f", "httpd.conf", "-DFOREGROUND"];
-  const apache = new Program("/usr/sbin/apache2", words, { detached: true });
-  onTestFinished(async () => void (await apache.stop("SIGTERM")));
-  const url = `http://127.0.0.1:${port}`;
-  await apache.untilAnswers(`${url}/user`, 200);
+  expect(own).not.toContain("10.0.0.");
+  const url = await startApache(`authz_host alias ${modules}`, `StartServers 1\n${own}`, "/user");
   return { ...first, url };
 }

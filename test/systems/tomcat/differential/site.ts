@@ -9,10 +9,10 @@
  *                      /examples  /manager  /host-manager   Debian's, unmodified
  *   localhost          /  /b         the probe, with another realm and single sign-on
  */
-import { cpSync, existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { freePort, writeBase } from "../../../kit/index.js";
+import { connectorXml, EAGER, freePort, writeFiles, writeTomcatBase } from "../../../kit/index.js";
 import { JAVA_21, type Tomcat, type TomcatFactory } from "../../../kit/sites/tomcats.js";
 
 /** Where test/systems/tomcat/fetch.sh unpacks Debian's applications. */
@@ -86,11 +86,8 @@ export async function startTomcat(
   const port = await freePort();
   const probe = factory.compiledApp("probe");
   const descriptor = readFileSync(join(probe, "WEB-INF/web.xml"), "utf8");
-  cpSync(probe, join(base, "plain"), { recursive: true });
   const context = (docBase: string, rest = "/>"): string => `<Context docBase="${docBase}" ${rest}`;
   const files: Record<string, string> = {
-    "conf/server.xml": twoHostsXml(port, sharing, isVirtual),
-    "conf/context.xml": `<Context>${sharing.manager}</Context>`,
     "conf/catalina.properties": "common.loader=\n",
     "conf/users.xml": `<tomcat-users><user username="admin" password="${PASSWORD}"
       roles="tomcat,manager-gui,manager-script,admin-gui"/></tomcat-users>`,
@@ -104,8 +101,14 @@ export async function startTomcat(
     "conf/Catalina/localhost/b.xml": context(probe, 'sessionCookieName="B"/>'),
     ...(hasDebianApps ? debianFiles() : {}),
   };
+  writeTomcatBase(base, {
+    connectors: connectorXml(port, isVirtual ? 'useVirtualThreads="true"' : ""),
+    editServer: (xml) => withTwoHosts(xml, sharing),
+    inContext: sharing.manager,
+    copies: { plain: probe },
+  });
   for (const [path, text] of Object.entries({ ...files, ...sharing.files })) {
-    writeBase(base, { [path]: text.replaceAll("@PROBE@", probe) });
+    writeFiles(base, { [path]: text.replaceAll("@PROBE@", probe) });
   }
   return factory.startCatalina(base, port, isVirtual ? virtualJava : undefined);
 }
@@ -125,20 +128,13 @@ export function realmOf(user: string): string {
   return `<Realm className="realm.StaffRealm" user="${user}"/>`;
 }
 
-function twoHostsXml(
-  port: number,
-  { cluster = "", signOnValve }: Sharing,
-  isVirtual: boolean,
-): string {
-  return `<Server port="-1">
-  <Listener className="org.apache.catalina.mbeans.GlobalResourcesLifecycleListener"/>
-  <GlobalNamingResources>
-    <Resource name="UserDatabase" auth="Container" type="org.apache.catalina.UserDatabase"
-      factory="org.apache.catalina.users.MemoryUserDatabaseFactory" pathname="conf/users.xml"/>
-  </GlobalNamingResources>
-  <Service name="Catalina">
-    <Connector address="127.0.0.1" port="${port}"${isVirtual ? ' useVirtualThreads="true"' : ""}/>
-    <Engine name="Catalina" defaultHost="main" backgroundProcessorDelay="1">
+function withTwoHosts(serverXml: string, { cluster = "", signOnValve }: Sharing): string {
+  const users = `<Listener className="org.apache.catalina.mbeans.GlobalResourcesLifecycleListener"/>
+    <GlobalNamingResources>
+      <Resource name="UserDatabase" auth="Container" type="org.apache.catalina.UserDatabase"
+        factory="org.apache.catalina.users.MemoryUserDatabaseFactory" pathname="conf/users.xml"/>
+    </GlobalNamingResources>`;
+  const engine = `<Engine name="Catalina" defaultHost="main" ${EAGER}>
       ${cluster}
       <Realm className="org.apache.catalina.realm.UserDatabaseRealm"/>
       <Host name="main" appBase="none" autoDeploy="false">
@@ -148,9 +144,8 @@ function twoHostsXml(
         ${realmOf("grace")}
         <Valve className="${signOnValve}"/>
       </Host>
-    </Engine>
-  </Service>
-</Server>`;
+    </Engine>`;
+  return serverXml.replace("<Service", `${users}$&`).replace(/<Engine.*<\/Engine>/s, engine);
 }
 
 /** The same Tomcat, asked for its second host. */

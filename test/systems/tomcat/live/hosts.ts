@@ -3,13 +3,14 @@
  * repository's build, so that a test can call the functions that a command calls on each host.
  */
 import { execFileSync } from "node:child_process";
-import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { freePort, Program, scratchDirectory, until } from "../../../kit/index.js";
+import { compileJava, packJar, until } from "../../../kit/index.js";
 import { oneAtATime } from "../../../kit/runner/one-at-a-time.js";
-import { openSite, type Site } from "../../../kit/sites/machines.js";
 import { SystemdServer } from "../../../kit/sites/machines-systemd.js";
+import { DEPENDENCY_PLUGIN, runMaven } from "../../../kit/sites/maven.js";
+import { SystemdSite } from "../../../kit/sites/systemd-site.js";
 import { jarsOf } from "../../../kit/sites/tomcats.js";
 import { ROOT } from "../../../kit/sources.js";
 import type { Act } from "./act.js";
@@ -103,34 +104,15 @@ export class Host extends SystemdServer {
   }
 }
 
-export class Hosts {
-  readonly #scratch = scratchDirectory();
-  #site!: Site<Host>;
-  #entrance: Program | undefined;
-
-  get all(): readonly Host[] {
-    return this.#site.servers;
-  }
-
+export class Hosts extends SystemdSite<Host> {
   async open(): Promise<void> {
-    this.#site = await openSite(2, (machine) => new Host(machine));
-    const [one, two] = this.all as [Host, Host];
-    const lines = [
-      "defaults\nmode tcp\ntimeout connect 30s\ntimeout client 10m\ntimeout server 10m",
-    ];
-    for (const host of this.all) {
-      const port = await freePort();
-      host.url = `http://127.0.0.1:${port}`;
-      lines.push(`listen to${port}\nbind 127.0.0.1:${port}`);
-      lines.push(
-        `server tomcat ${host.address}:8080 namespace ${this.#site.network.hub.namespace}`,
-      );
+    await this.boot(2, (machine) => new Host(machine));
+    const [one, two] = this.machines as [Host, Host];
+    for (const host of this.machines) {
+      host.url = (await this.relayTo(`${host.address}:8080`)).url;
       host.write("/opt/act.mts", ACT);
       await host.run("ln -s /repo/apps/cli/dist/main.js /usr/bin/session-mesh");
     }
-    const file = join(this.#scratch.path, "entrance.cfg");
-    writeFileSync(file, `${lines.join("\n")}\n`);
-    this.#entrance = new Program("setpriv", ["--pdeathsig", "KILL", "haproxy", "-db", "-f", file]);
     await one.run("node /usr/bin/session-mesh init");
     await two.run("node /usr/bin/session-mesh join", one.read("/etc/session-mesh/join-token"));
     await this.untilSidecarsAreUp();
@@ -144,7 +126,7 @@ export class Hosts {
   }
 
   async status(flags = ""): Promise<string> {
-    return (await this.all[0]!.try(`node /usr/bin/session-mesh status ${flags}`)).output;
+    return (await this.machines[0]!.try(`node /usr/bin/session-mesh status ${flags}`)).output;
   }
 
   /** Replaces the host's Tomcat, and starts it. The first of its applications must have a page. */
@@ -164,10 +146,10 @@ export class Hosts {
         mkdir -p conf/Catalina/localhost
         chmod -R a+rX .; chown -R tomcat: logs temp work webapps`);
     }
-    const live = join(this.#scratch.path, version?.startsWith("9") ? "9" : "10");
+    const live = join(this.folder, version?.startsWith("9") ? "9" : "10");
     const folders = { ...Object.fromEntries(apps.map((name) => [name, live])), ...others };
     for (const [name, folder] of Object.entries(folders)) {
-      const archive = join(this.#scratch.path, `${host.address}.tar`);
+      const archive = join(this.folder, `${host.address}.tar`);
       execFileSync("tar", ["-C", folder, "-cf", archive, "."]);
       host.upload(archive);
       await host.run(`cd ${host.base}/webapps; mkdir '${name}'; tar -C '${name}' -xf /tmp/${basename(archive)}
@@ -185,40 +167,27 @@ export class Hosts {
 
   /** Another release of the application `live`. */
   war(): string {
-    const file = join(this.#scratch.path, "live.war");
-    const app = join(this.#scratch.path, "10");
-    writeFileSync(join(app, "news.txt"), "A new release");
-    execFileSync("jar", ["-cf", file, "-C", app, "."]);
-    return file;
+    writeFileSync(join(this.folder, "10/news.txt"), "A new release");
+    return packJar(join(this.folder, "10"), join(this.folder, "live.war"));
   }
 
   async #archiveOf(version: string): Promise<string> {
-    const cwd = this.#scratch.path;
-    const copy = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy";
     const what = [
       `-Dartifact=org.apache.tomcat:tomcat:${version}:tar.gz`,
-      `-DoutputDirectory=${cwd}`,
+      `-DoutputDirectory=${this.folder}`,
     ];
-    await oneAtATime("maven", () => execFileSync("mvn", ["-B", "-q", copy, ...what], { cwd }));
-    return join(cwd, `tomcat-${version}.tar.gz`);
+    await oneAtATime("maven", () => runMaven(this.folder, `${DEPENDENCY_PLUGIN}:copy`, ...what));
+    return join(this.folder, `tomcat-${version}.tar.gz`);
   }
 
   #compile(release: "9" | "10"): void {
-    const app = join(this.#scratch.path, release);
+    const app = join(this.folder, release);
     cpSync(join(SOURCES, "web.xml"), join(app, "WEB-INF/web.xml"));
-    const files = readdirSync(join(SOURCES, "live")).map((name) => {
-      const text = readFileSync(join(SOURCES, "live", name), "utf8");
-      const file = join(this.#scratch.path, name);
-      writeFileSync(file, release === "9" ? text.replaceAll("jakarta.", "javax.") : text);
-      return file;
+    compileJava(join(app, "WEB-INF/classes"), {
+      sources: [SOURCES],
+      classPath: jarsOf(release),
+      flags: ["--release", release === "9" ? "8" : "11"],
+      isJavax: release === "9",
     });
-    const options = ["--release", release === "9" ? "8" : "11", "-cp", jarsOf(release).join(":")];
-    execFileSync("javac", [...options, "-nowarn", "-d", join(app, "WEB-INF/classes"), ...files]);
-  }
-
-  async close(): Promise<void> {
-    await this.#entrance?.stop();
-    await this.#site?.close();
-    this.#scratch.remove();
   }
 }

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Browser } from "../../../kit/index.js";
+import { Browser, MINUTES, READINESS_PATH } from "../../../kit/index.js";
 import { whyNoSystemd } from "../../../kit/sites/machines-systemd.js";
 import { JAVA_21, missingFor } from "../../../kit/sites/tomcats.js";
 import { buildCdiApp, OPEN_WEB_BEANS, WELD } from "../cdi-apps.js";
@@ -11,8 +11,6 @@ import type { Act } from "./act.js";
 import { type Host, Hosts, type Installation, JAVA_8 } from "./hosts.js";
 import { post, Users } from "./users.js";
 
-const MINUTES = 60_000;
-const READY = "/META-INF/session-mesh/ready";
 const MOJARRA = "org.glassfish:jakarta.faces:4.0.11";
 const WAIT_MS_MAX = 3_000;
 
@@ -59,7 +57,7 @@ async function expectNoHarm(users: Users): Promise<void> {
 describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
   beforeAll(async () => {
     await hosts.open();
-    [one, two] = hosts.all as [Host, Host];
+    [one, two] = hosts.machines as [Host, Host];
   }, 6 * MINUTES);
 
   afterAll(() => hosts.close(), MINUTES);
@@ -83,7 +81,7 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
       new RegExp(`^exit 0.*/${app}: moved (\\d+) of \\1 `, "s"),
     );
     expect(await one.get(`/${app}/manager`)).toBe("MeshManager");
-    expect(await one.get(READY)).toBe("ready\n");
+    expect(await one.get(READINESS_PATH)).toBe("ready\n");
     expect(await hosts.status()).toMatch(new RegExp(`/${app} .*serving`));
     expect(await one.get(`/${app}/kick?name=early`)).toBe("ok");
     expect(await cart(early, one, app)).toBe("nobody");
@@ -94,10 +92,10 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
     expect(await one.act("disconnectLive")).toMatch(/^exit 0.*"left":[1-9]\d*,"idleSeconds":1800/s);
     await sleep(REDEPLOY_MS);
     expect(await one.get(`/${app}/manager`)).toBe("StandardManager");
-    expect(await one.get(READY)).toBe("ready\n");
+    expect(await one.get(READINESS_PATH)).toBe("ready\n");
     expect(await one.act("finishRemoval")).toMatch(/^exit 0/);
     expect(await one.files()).toBe(plainFiles);
-    expect(await one.get(READY)).toBe("ready\n");
+    expect(await one.get(READINESS_PATH)).toBe("ready\n");
     expect(await one.get(`/${app}/kick?name=late`)).toBe("ok");
     expect(await cart(late, one, app)).toBe("nobody");
 
@@ -129,7 +127,7 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
     expect(await one.act("connectLive")).toMatch(/^exit 1.*password.*SM_LIVE_FAILED/s);
     await one.run("sed -i '1s/^wrong//' /etc/session-mesh/redis-password");
     expect(await one.files()).toBe(plainFiles);
-    expect(await one.get(READY)).toMatch(/404/);
+    expect(await one.get(READINESS_PATH)).toMatch(/404/);
 
     await killAt(one, "connectLive", "Wrote .*jar$");
     await sleep(REDEPLOY_MS);
@@ -151,9 +149,11 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
 
   test("the next deploy and reboot keep the sessions, and a removal gives each to one host", async () => {
     const prepare = "jar -cf webapps/store.war -C webapps/store .; rm -r webapps/store";
-    await Promise.all(hosts.all.map((host) => hosts.install(host, { apps: ["store"], prepare })));
+    await Promise.all(
+      hosts.machines.map((host) => hosts.install(host, { apps: ["store"], prepare })),
+    );
     const user = await logIn(one, "store");
-    for (const host of hosts.all) expect(await host.act("connectLive")).toMatch(/^exit 0/);
+    for (const host of hosts.machines) expect(await host.act("connectLive")).toMatch(/^exit 0/);
     const war = hosts.war();
     one.upload(war);
     await one.run(
@@ -166,12 +166,12 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
     expect(await cart(user, one, "store")).toBe("2");
 
     await killAt(one, "disconnectLive", "Wrote .*context.xml$");
-    for (const host of hosts.all) expect(await host.act("disconnectLive")).toMatch(/^exit 0/);
+    for (const host of hosts.machines) expect(await host.act("disconnectLive")).toMatch(/^exit 0/);
     await sleep(REDEPLOY_MS);
     expect(await cart(user, two, "store")).toBe("3");
     await sleep(REDEPLOY_MS);
     expect(await cart(user, one, "store")).toBe("nobody");
-    for (const host of hosts.all) expect(await host.act("finishRemoval")).toMatch(/^exit 0/);
+    for (const host of hosts.machines) expect(await host.act("finishRemoval")).toMatch(/^exit 0/);
     expect(await cart(user, two, "store")).toBe("4");
     const before = await two.get("/store/");
     await two.run(`touch ${two.base}/conf/context.xml`);

@@ -2,11 +2,10 @@
 import { execFileSync } from "node:child_process";
 import { chmodSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { Browser, dataOf, startApps, tempFolder, until } from "../../../kit/index.js";
+import { Browser, dataOf, MINUTES, startApps, tempFolder, until } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { BUILT } from "../../../kit/sidecars/sidecars.js";
-import { MINUTES } from "./machines.js";
-import { missingProxy, startApache } from "./proxies.js";
+import { missingProxy, startApache } from "../../../kit/sites/proxies.js";
 
 const MODULES =
   "proxy proxy_http proxy_balancer proxy_hcheck lbmethod_byrequests slotmem_shm headers alias " +

@@ -4,9 +4,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
-import { until, whenOver } from "../../../kit/index.js";
+import { MINUTES, READINESS_PATH, until, whenOver } from "../../../kit/index.js";
 import { missingFor, type Release } from "../../../kit/sites/tomcats.js";
-import { MINUTES, prepareMachines, READY } from "./machines.js";
+import { prepareMachines } from "./machines.js";
 
 const CART = "/shop/do/cart";
 const RELEASES: Release[] = IS_EXHAUSTIVE ? ["9", "10", "11"] : ["10"];
@@ -25,7 +25,11 @@ describe.skipIf(missing).each(RELEASES)("Tomcat %s", { timeout: 3 * MINUTES }, (
     const running = machine.statusOf("/shop/do/later");
     await machine.untilLogged("asynchronous");
     machine.copyWar(2);
-    await until("the stop begins", async () => (await machine.statusOf(READY)) === 503, MINUTES);
+    await until(
+      "the stop begins",
+      async () => (await machine.statusOf(READINESS_PATH)) === 503,
+      MINUTES,
+    );
     await sleep(500);
     machine.remove("slow");
     expect(await running).toBe(200);
@@ -34,7 +38,7 @@ describe.skipIf(missing).each(RELEASES)("Tomcat %s", { timeout: 3 * MINUTES }, (
     const statuses: number[] = [];
     const all = Array.from({ length: 12 }, async () => statuses.push(await machine.statusOf(CART)));
     await until("the surplus is refused", () => statuses.length >= 7);
-    const others = ["/shop/admin/do/cart", "/shopping", READY].map((path) =>
+    const others = ["/shop/admin/do/cart", "/shopping", READINESS_PATH].map((path) =>
       machine.statusOf(path),
     );
     expect(await Promise.all(others)).toEqual([200, 404, 503]);
@@ -60,7 +64,7 @@ describe.skipIf(missing).each(RELEASES)("Tomcat %s", { timeout: 3 * MINUTES }, (
     machine.write("webapps/shop/large", Buffer.alloc(50e6));
     const download = await fetch(`${url}/shop/large`);
     const startMs = performance.now();
-    expect(await machine.statusOf(READY)).toBe(200);
+    expect(await machine.statusOf(READINESS_PATH)).toBe(200);
     const stopped = machine.stop();
     await until("the port is closed", async () => (await machine.statusOf(CART)) === 0, MINUTES);
     expect(performance.now() - startMs).toBeGreaterThan(3_000);
@@ -102,7 +106,7 @@ describe.skipIf(missing).each(RELEASES)("Tomcat %s", { timeout: 3 * MINUTES }, (
     });
     await machine.start();
     await until("it warns", async () => {
-      await Promise.all([machine.statusOf(READY), sleep(1_000)]);
+      await Promise.all([machine.statusOf(READINESS_PATH), sleep(1_000)]);
       return machine.tomcat.log().includes("SM_TOMCAT_SLOW_CHECKS");
     });
     machine.write("start");
@@ -115,7 +119,7 @@ describe.skipIf(missing).each(RELEASES)("Tomcat %s", { timeout: 3 * MINUTES }, (
     const [machine] = await prepareMachines([release]);
     machine.write("webapps/shop.war", "PK");
     await machine.start();
-    expect(await machine.statusOf(`${READY}?app=/shop`)).toBe(503);
+    expect(await machine.statusOf(`${READINESS_PATH}?app=/shop`)).toBe(503);
     machine.copyWar(1);
     await until("it serves", async () => (await machine.statusOf(CART)) === 200, MINUTES);
     const logged = machine.tomcat.log().length;

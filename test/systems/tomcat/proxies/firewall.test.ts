@@ -9,10 +9,10 @@ import { breakUpSql } from "../../../../packages/session-mesh/src/values/firewal
 import { freezeDate } from "../../../kit/frozen-date.js";
 import { SECRET, startCluster, whenOver } from "../../../kit/index.js";
 import { startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
+import { missingProxy, startApache } from "../../../kit/sites/proxies.js";
 import { missingFor, TomcatFactory } from "../../../kit/sites/tomcats.js";
 import { Browser } from "../browser.js";
 import { portOf } from "../cluster.js";
-import { missingProxy, startApache } from "./proxies.js";
 
 const UNPACKED = join(homedir(), ".cache/session-mesh/modsecurity");
 const COOKIES = 1_000;

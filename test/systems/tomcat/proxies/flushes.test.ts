@@ -1,10 +1,11 @@
 /** P1: a response is not complete before a change in place is saved, however its page flushes. */
 import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
-import { Browser } from "../../../kit/index.js";
+import { Browser, MINUTES } from "../../../kit/index.js";
+import { missingProxy } from "../../../kit/sites/proxies.js";
 import { JAVA_21, missingFor } from "../../../kit/sites/tomcats.js";
-import { MINUTES, prepareMachines } from "./machines.js";
-import { missingProxy, PROXIES } from "./proxies.js";
+import { prepareMachines } from "./machines.js";
+import { PROXIES } from "./proxies.js";
 
 const noJava = existsSync(JAVA_21.command) ? undefined : "set JAVA21 to a `java` 21";
 const missing = missingProxy ?? missingFor("9") ?? missingFor("11") ?? noJava;

@@ -3,12 +3,17 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { Browser, until } from "../../../kit/index.js";
+import { Browser, MINUTES, READINESS_PATH, until } from "../../../kit/index.js";
 import { blocksOf } from "../../../kit/manual.js";
+import {
+  missingProxy,
+  restartProxy,
+  startApache,
+  startHaproxy,
+} from "../../../kit/sites/proxies.js";
 import { JAVA_21, missingFor } from "../../../kit/sites/tomcats.js";
 import { ROOT } from "../../../kit/sources.js";
-import { type Machine, MINUTES, prepareMachines, READY } from "./machines.js";
-import { missingProxy, restartProxy, startApache, startHaproxy } from "./proxies.js";
+import { type Machine, prepareMachines } from "./machines.js";
 
 const noJava = existsSync(JAVA_21.command) ? undefined : "set JAVA21 to a `java` 21";
 const missing = missingProxy ?? noJava ?? missingFor("10") ?? missingFor("11");
@@ -16,7 +21,9 @@ if (missing) process.stderr.write(`The hand-over on a busy site is not tested: $
 
 const GUIDE = readFileSync(join(ROOT, "docs/guides/TOMCAT-BY-HAND.md"), "utf8");
 const [BACKEND = ""] = blocksOf(GUIDE, "haproxy").filter((block) => block.includes("backend shop"));
-const [PROXY_PASS = ""] = blocksOf(GUIDE, "apache").filter((block) => block.includes(READY));
+const [PROXY_PASS = ""] = blocksOf(GUIDE, "apache").filter((block) =>
+  block.includes(READINESS_PATH),
+);
 
 const USERS = 60;
 const SLOW_PAGE_MS = 3_000;
@@ -88,7 +95,7 @@ async function untilBalanced(site: string): Promise<void> {
 async function replaceWar(machine: Machine): Promise<void> {
   machine.copyWar(2, "shop", "carts");
   for (const status of [503, 200]) {
-    const hasStatus = async () => (await machine.statusOf(READY)) === status;
+    const hasStatus = async () => (await machine.statusOf(READINESS_PATH)) === status;
     await until(`the readiness route answers ${status}`, hasStatus, MINUTES);
   }
 }

@@ -1,16 +1,17 @@
 /** Machines with a sidecar and a Tomcat, which can be restarted and given a new WAR. */
-import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { cpSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { withLateBinding } from "../../../../apps/cli/src/tomcat/local/server-xml.js";
 import {
   connectorXml,
   EAGER,
   freePort,
-  serverXml,
+  MINUTES,
+  packJar,
   until,
   whenOver,
-  writeBase,
+  writeFiles,
+  writeTomcatBase,
 } from "../../../kit/index.js";
 import {
   type Sidecar,
@@ -26,9 +27,6 @@ import {
   type Tomcat,
   TomcatFactory,
 } from "../../../kit/sites/tomcats.js";
-
-export const MINUTES = 60_000;
-export const READY = "/META-INF/session-mesh/ready";
 
 interface Options {
   /** Attributes of the Manager, and of the HTTP Connector. */
@@ -58,24 +56,22 @@ export class Machine {
   /** Writes the configuration as `tomcat install` leaves it. */
   install({ manager = "", connector = "", isAlone }: Options = {}): void {
     const patience = isAlone ? "" : 'timeoutMs="10000"';
-    const server = serverXml({
+    writeTomcatBase(this.base, {
       connectors:
         connectorXml(this.ports.http, connector) +
         connectorXml(this.ports.ajp, 'protocol="AJP/1.3" secretRequired="false"'),
       engine: `jvmRoute="${this.route}" ${EAGER}`,
       inEngine: realmOf("ada"),
+      editServer: (xml) => withLateBinding(xml, "server.xml").text,
+      context: 'unloadDelay="100"',
+      inContext: `<Manager className="sessionmesh.tomcat.MeshManager" ${patience}
+        port="${portOf(this.sidecar)}" allow="*" keyFile="conf/key" sealed="true" ${manager}/>`,
+      files: { "conf/key": "a key that only the Tomcats know" },
     });
-    this.write("conf/server.xml", withLateBinding(server, "server.xml").text);
-    this.write("conf/key", "a key that only the Tomcats know");
-    this.write(
-      "conf/context.xml",
-      `<Context unloadDelay="100"><Manager className="sessionmesh.tomcat.MeshManager" ${patience}
-        port="${portOf(this.sidecar)}" allow="*" keyFile="conf/key" sealed="true" ${manager}/></Context>`,
-    );
   }
 
   write(path: string, content: string | Buffer = ""): void {
-    writeBase(this.base, { [path]: content });
+    writeFiles(this.base, { [path]: content });
   }
 
   remove(path: string): void {
@@ -87,8 +83,7 @@ export class Machine {
     cpSync(this.#factory.compiledApp(sources), app, { recursive: true });
     const descriptor = readFileSync(join(app, "WEB-INF/web.xml"), "utf8");
     this.write("app/WEB-INF/web.xml", descriptor.replace("name>1<", `name>${release}<`));
-    execFileSync("jar", ["-J-XX:TieredStopAtLevel=1", "cf", war, "-C", app, "."]);
-    mkdirSync(join(this.base, "webapps"), { recursive: true });
+    packJar(app, war);
     renameSync(war, join(this.base, `webapps/${name}.war`));
   }
 

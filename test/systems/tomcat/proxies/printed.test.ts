@@ -4,10 +4,9 @@ import { once } from "node:events";
 import { createServer, get, type IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { Browser, freePort, until, whenOver } from "../../../kit/index.js";
+import { Browser, freePort, MINUTES, READINESS_PATH, until, whenOver } from "../../../kit/index.js";
 import { BUILT } from "../../../kit/sidecars/sidecars.js";
-import { MINUTES, READY } from "./machines.js";
-import { missingProxy, startApache } from "./proxies.js";
+import { missingProxy, startApache } from "../../../kit/sites/proxies.js";
 
 const MODULES_OF_0_8 =
   "proxy proxy_http proxy_balancer proxy_hcheck lbmethod_byrequests slotmem_shm headers alias";
@@ -27,7 +26,7 @@ async function startMember() {
     hanging: 0,
   };
   const server = createServer(({ url = "", headers }, response) => {
-    if (url.includes(READY)) {
+    if (url.includes(READINESS_PATH)) {
       member.checks.push(url);
       response.writeHead(member.isReady ? 200 : 503).end();
     } else if (member.isFrozen) member.hanging += 1;
@@ -78,7 +77,7 @@ describe.skipIf(missingProxy)("the printed lines", { timeout: 2 * MINUTES }, () 
       (lines) => `<VirtualHost *>\nServerName shop\n${asVisitor(lines)}</VirtualHost>
         <VirtualHost *>\nServerName wiki\nRedirect / https://wiki/\n</VirtualHost>`,
     );
-    expect(members[0].checks[0]).toBe(`${READY}?app=/shop`);
+    expect(members[0].checks[0]).toBe(`${READINESS_PATH}?app=/shop`);
     expect((await ask(url, "wiki")).statusCode).toBe(302);
     expect((await ask(`${url}/.well-known/acme-challenge/x`, "shop")).statusCode).toBe(404);
     expect((await ask(url, "shop")).headers["seen"]).toBe("shop undefined");

@@ -3,10 +3,11 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
-import { Browser, until, whenOver } from "../../../kit/index.js";
+import { Browser, MINUTES, until, whenOver } from "../../../kit/index.js";
+import { missingProxy } from "../../../kit/sites/proxies.js";
 import { missingFor, type Release } from "../../../kit/sites/tomcats.js";
-import { type Machine, MINUTES, prepareMachines } from "./machines.js";
-import { missingProxy, PROXIES } from "./proxies.js";
+import { type Machine, prepareMachines } from "./machines.js";
+import { PROXIES } from "./proxies.js";
 
 const THINKING_MS = 250;
 

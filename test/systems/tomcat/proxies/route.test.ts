@@ -8,11 +8,10 @@ import { describe, expect, test } from "vitest";
 import { nginxLines, NO_VISITORS } from "../../../../apps/cli/src/site/balancer.js";
 import { mendingLines, routeText } from "../../../../apps/cli/src/site/steps/apache-route.js";
 import { narrowed } from "../../../../apps/cli/src/site/steps/narrow-route.js";
-import { freePort, whenOver } from "../../../kit/index.js";
+import { freePort, READINESS_PATH, whenOver } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
+import { missingProxy, serveNginx, startApache, startHaproxy } from "../../../kit/sites/proxies.js";
 import { ROOT } from "../../../kit/sources.js";
-import { READY } from "./machines.js";
-import { missingProxy, serveNginx, startApache, startHaproxy } from "./proxies.js";
 
 const BELOW = [
   "/..;/..;/..;/intern/",
@@ -20,16 +19,16 @@ const BELOW = [
   "/..%3b/..%3b/..%3b/intern/",
   ";/..;/..;/..;/intern/",
   "%0a/..;/..;/..;/intern/",
-  `/..;/..;/..;/intern${READY}`,
+  `/..;/..;/..;/intern${READINESS_PATH}`,
   "/other",
   "/",
   "%0a",
   "x",
-].map((end) => READY + end);
+].map((end) => READINESS_PATH + end);
 
 /** A proxy shortens each of these to the route. */
 const SPELLINGS = [
-  READY,
+  READINESS_PATH,
   "/META-INF/session%2dmesh/%72eady",
   "/shop/..//META-INF/./session-mesh/x/../ready",
   "/META-INF/%0a/../session-mesh/ready",
@@ -78,7 +77,7 @@ const jk = (port: number): string => `JkLogFile jk.log\nJkShmFile jk.shm
   JkWorkerProperty worker.ajp13_worker.host=127.0.0.1
   JkWorkerProperty worker.ajp13_worker.port=${port}\n`;
 
-const fileOf021 = (line: string): string => `<Location ${READY}>
+const fileOf021 = (line: string): string => `<Location ${READINESS_PATH}>
   ProxyPass ${line}
   ProxyErrorOverride Off
 </Location>\n`;
@@ -88,7 +87,7 @@ const LINES: Record<string, [modules: string, lines: (port: number) => string]> 
   "setup's file for AJP": ["proxy", (port) => routeText(connector("ajp", port))],
   "the converted file of 0.21": [
     "proxy proxy_http",
-    (port) => narrowed(fileOf021(`http://127.0.0.1:${port}${READY} retry=0`)),
+    (port) => narrowed(fileOf021(`http://127.0.0.1:${port}${READINESS_PATH} retry=0`)),
   ],
   "setup's mending lines": ["proxy proxy_http", (port) => mendingLines(connector("http", port))],
   "the lines of the setup by hand": [
@@ -106,8 +105,8 @@ describe.skipIf(missingProxy)("the readiness route behind a proxy", { timeout: 6
     const [modules, lines] = LINES[name]!;
     const { port, arrivalOf, passedOn } = await startConnector();
     const apache = await startApache(modules, lines(port));
-    const check = await arrivalOf(apache, `${READY}?app=/shop`);
-    expect(check).toMatch(new RegExp(`[^a-z]${READY}[^/].*app=/shop`, "s"));
+    const check = await arrivalOf(apache, `${READINESS_PATH}?app=/shop`);
+    expect(check).toMatch(new RegExp(`[^a-z]${READINESS_PATH}[^/].*app=/shop`, "s"));
     expect(await passedOn(apache, BELOW)).toEqual([]);
   });
 
@@ -116,9 +115,10 @@ describe.skipIf(missingProxy)("the readiness route behind a proxy", { timeout: 6
     const site = `ProxyPass / http://127.0.0.1:${port}/\n`;
     const apache = await startApache("proxy proxy_http", site + routeText(connector("http", port)));
     // Each process of Apache meets the closed port.
-    for (let left = 10; left > 0; left--) expect((await fetch(apache + READY)).status).toBe(503);
+    for (let left = 10; left > 0; left--)
+      expect((await fetch(apache + READINESS_PATH)).status).toBe(503);
     const { passedOn } = await startConnector(port);
-    expect(await passedOn(apache, [READY])).toEqual([READY]);
+    expect(await passedOn(apache, [READINESS_PATH])).toEqual([READINESS_PATH]);
   });
 
   test("an Apache with only mod_jk starts with the mending lines", async () => {
@@ -142,8 +142,10 @@ describe.skipIf(missingProxy)("the readiness route behind a proxy", { timeout: 6
     const section = sectionOf("docs/guides/PROXIES.md", "The health check");
     expect(blocksOf(section, "nginx")).toEqual([`${lines.replace(`:${port}`, ":8080")}\n`]);
     const nginx = await serveNginx((address) => `server { listen ${address}; ${lines} }`);
-    expect(await arrivalOf(nginx, `${READY}?app=/shop`)).toContain(`GET ${READY}?app=/shop `);
-    expect(await arrivalOf(nginx, SPELLINGS[2]!)).toContain(`GET ${READY} `);
+    expect(await arrivalOf(nginx, `${READINESS_PATH}?app=/shop`)).toContain(
+      `GET ${READINESS_PATH}?app=/shop `,
+    );
+    expect(await arrivalOf(nginx, SPELLINGS[2]!)).toContain(`GET ${READINESS_PATH} `);
     expect(await passedOn(nginx, BELOW)).toEqual([]);
   });
 
@@ -160,7 +162,7 @@ describe.skipIf(missingProxy)("the readiness route behind a proxy", { timeout: 6
 });
 
 test("the conversion of the file of 0.21 gives today's file, with its secret", () => {
-  const old = fileOf021(`ajp://127.0.0.1:8009${READY} retry=0 "secret=word"`);
+  const old = fileOf021(`ajp://127.0.0.1:8009${READINESS_PATH} retry=0 "secret=word"`);
   const today = routeText(connector("ajp", 8009));
   expect(narrowed(old)).toBe(today.slice(today.indexOf("<LocationMatch")));
   expect(narrowed(today)).toBe(today);

@@ -2,13 +2,15 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { MINUTES } from "@session-mesh/rig";
 import { describe, expect, test } from "vitest";
 import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
+import { missingProxy } from "../../../kit/sites/proxies.js";
 import { Browser } from "../browser.js";
 import { missingFor, type Release } from "../../../kit/sites/tomcats.js";
-import { type Machine, MINUTES, prepareMachines } from "./machines.js";
-import { missingProxy, PROXIES } from "./proxies.js";
+import { type Machine, prepareMachines } from "./machines.js";
+import { PROXIES } from "./proxies.js";
 
 const [CART, ORDER] = ["/shop/do/cart", "/shop/do/cart?order=book"];
 const SAVED = "work/Catalina/localhost/shop/SESSIONS.ser";

@@ -3,13 +3,13 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { Browser, runNode, whenOver } from "../../../kit/index.js";
+import { Browser, MINUTES, runNode, whenOver } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { BUILT } from "../../../kit/sidecars/sidecars.js";
+import { missingProxy, serveNginx, startHaproxy } from "../../../kit/sites/proxies.js";
 import { ROOT } from "../../../kit/sources.js";
 import { missingFor } from "../../../kit/sites/tomcats.js";
-import { type Machine, MINUTES, prepareMachines } from "./machines.js";
-import { missingProxy, serveNginx, startHaproxy } from "./proxies.js";
+import { type Machine, prepareMachines } from "./machines.js";
 
 const missing = missingProxy ?? missingFor("9") ?? missingFor("11");
 if (missing) process.stderr.write(`Stickiness is not tested: ${missing}\n`);

@@ -1,19 +1,18 @@
 /** The manual's HAProxy lines for three or more Tomcats keep a user's overlapping requests together. */
-import { execFileSync } from "node:child_process";
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { request } from "node:http";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
-import { Browser, tempFolder, until, whenOver } from "../../../kit/index.js";
+import { Browser, packJar, tempFolder, until, whenOver } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { startSidecar } from "../../../kit/sidecars/sidecars.js";
+import { missingProxy, startHaproxy } from "../../../kit/sites/proxies.js";
 import { ROOT } from "../../../kit/sources.js";
 import { think } from "../../../kit/sites/thinking.js";
 import { portOf } from "../cluster.js";
 import { Machine, PATIENCE_MS } from "../deploy/machine.js";
 import { missingFor, TomcatFactory } from "../../../kit/sites/tomcats.js";
-import { missingProxy, startHaproxy } from "./proxies.js";
 
 const missing = missingProxy ?? missingFor("10");
 if (missing) process.stderr.write(`Three Tomcats behind HAProxy are not tested: ${missing}\n`);
@@ -126,10 +125,8 @@ function buildCarts(folder: string): string[] {
   whenOver(() => factory.close());
   const app = factory.compiledApp("carts");
   return ["1", "2"].map((release) => {
-    const war = join(folder, `${release}.war`);
     writeFileSync(join(app, "release"), release);
-    execFileSync("jar", ["-J-XX:TieredStopAtLevel=1", "cf", war, "-C", app, "."]);
-    return war;
+    return packJar(app, join(folder, `${release}.war`));
   });
 }
 
