@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { packJar, Reaper, scratchDirectory } from "@session-mesh/rig";
 import { type ManagerName, Site } from "@session-mesh/rig/site";
-import { Browser } from "session-mesh/testing";
+import { ItemShopper } from "../kit/crowd/item-shopper.js";
 import { TomcatFactory } from "../kit/sites/tomcats.js";
 import { whyNoSite } from "./events/play.js";
 import { informative, type Result } from "./result.js";
@@ -18,44 +18,21 @@ const THINK_MS = 1_000;
 /** Both managers have exchanged all that they will by then. */
 const SETTLE_MS = 2_000;
 
-class Shopper {
+class Shopper extends ItemShopper {
   /** The Tomcat that its balancer has dropped. */
   avoided: number | undefined;
-  /** The additions that were answered with 200. */
-  readonly added: string[] = [];
-  readonly #browser = new Browser();
-  readonly #urls: readonly string[];
-  #tomcat: number;
-  #count = 0;
 
   constructor(
     site: Site,
     readonly isSticky: boolean,
     tomcat: number,
   ) {
-    this.#urls = site.haproxy.sideUrls;
-    this.#tomcat = tomcat;
-  }
-
-  /** Without stickiness, each request goes to the other Tomcat than the one before. */
-  async ask(path: string): Promise<string> {
-    if (!this.isSticky) this.#tomcat ^= 1;
-    if (this.#tomcat === this.avoided) this.#tomcat ^= 1;
-    const { status, text } = await this.#browser.post(this.#urls[this.#tomcat] + path);
-    if (status !== 200) throw new Error(`${path} answers ${status}`);
-    return text;
-  }
-
-  async add(work = ""): Promise<void> {
-    const item = String(++this.#count);
-    await this.ask(`/add?item=${item}&${work}`);
-    this.added.push(item);
-  }
-
-  /** The additions that the user's next page lacks. */
-  async lost(): Promise<string[]> {
-    const shown = (await this.ask("/show")).split(" ");
-    return this.added.filter((item) => !shown.includes(item));
+    // Without stickiness, each request goes to the other Tomcat than the one before.
+    super(() => {
+      if (!isSticky) tomcat ^= 1;
+      if (tomcat === this.avoided) tomcat ^= 1;
+      return site.haproxy.sideUrls[tomcat]!;
+    });
   }
 }
 
@@ -85,8 +62,8 @@ function roll(slowMs: number): Event {
       await site.startTomcat(place);
       await site.untilMet();
       for (const user of users) user.avoided = undefined;
-      // Otherwise all users without stickiness would take their turns in step.
-      await each(users.slice(users.length / 2), (user) => user.ask("/show"));
+      // Otherwise all users without stickiness would change Tomcats in step.
+      await each(users.slice(users.length / 2), (user) => user.ask("show"));
     }
   };
 }
@@ -116,7 +93,7 @@ async function play(site: Site, name: string, event: Event, count: number): Prom
     { length: 2 * count },
     (_, at) => new Shopper(site, at % 2 === 0, (at >> 1) % 2),
   );
-  await each(users, (user) => user.ask("/new"));
+  await each(users, (user) => user.ask("new"));
   await event(users, site);
   await sleep(SETTLE_MS);
   const counts: Count[] = [];

@@ -3,9 +3,10 @@
  * any harm. All tests share two machines, and each can run alone, as with `-t "nginx before Apache"`.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Crowd } from "../../kit/crowd/crowd.js";
+import { startSlowShoppers } from "../../kit/crowd/example-shop.js";
 import { MINUTES, until, whenOver } from "../../kit/index.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
-import { Crowd, NO_HARM } from "../setup/crowd.js";
 import { PlainSite, whyNoPlainSite } from "../setup/plain-site.js";
 import { PROXY_LINES, untilPasses } from "../site/guide-site.js";
 import { hasHistory, previousPackage } from "../site/previous-package.js";
@@ -53,7 +54,7 @@ async function openShop({ balancer, fronts, hasChecks }: Omit<Row, "name">): Pro
   crowds = [];
   for (const front of fronts) {
     const { url, stop } = await startBalancer(site, balancer, front);
-    const crowd = new Crowd(url, USERS);
+    const crowd = startSlowShoppers(url, USERS);
     crowds.push(crowd);
     whenOver(() => crowd.leave().then(stop));
   }
@@ -63,13 +64,8 @@ async function openShop({ balancer, fronts, hasChecks }: Omit<Row, "name">): Pro
 
 /** Each user clicks twice more, to show what the last restart has done. */
 async function expectNoHarm(what: string): Promise<void> {
-  const wanted = crowds.map(({ requests }) => requests + 2 * USERS);
-  const haveClicked = () => crowds.every(({ requests }, at) => requests > wanted[at]!);
-  await until("the users have clicked", haveClicked, 2 * MINUTES);
-  for (const crowd of crowds) {
-    const harm = crowd.takeHarm();
-    expect.soft({ ...harm, failed: harm.failed.slice(0, 5) }, what).toEqual(NO_HARM);
-  }
+  await Promise.all(crowds.map((crowd) => crowd.untilMore(2 * USERS)));
+  for (const crowd of crowds) expect.soft(crowd.takeFaults().slice(0, 5), what).toEqual([]);
 }
 
 async function expectUnnoticed(command: string, said = /^exit 0/): Promise<void> {

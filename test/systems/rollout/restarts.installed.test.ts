@@ -3,9 +3,9 @@
  * the readiness route. test/systems/balancers has the other sites. The tests build on each other.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { startSlowShoppers } from "../../kit/crowd/example-shop.js";
 import { MINUTES, until, whenOver } from "../../kit/index.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
-import { Crowd, NO_HARM } from "../setup/crowd.js";
 import { PlainSite, whyNoPlainSite } from "../setup/plain-site.js";
 import { untilPasses } from "../site/guide-site.js";
 
@@ -56,7 +56,7 @@ describe.skipIf(whyNot)("a restart behind a local proxy", { timeout: 10 * MINUTE
   afterAll(() => site.close(), 3 * MINUTES);
 
   test("a roll refuses until the proxy is named, and then fails no request, with one login", async () => {
-    const crowd = new Crowd(site.url, 12);
+    const crowd = startSlowShoppers(site.url, 12);
     whenOver(() => crowd.leave());
     await until("the users have clicked", () => crowd.requests > 24, MINUTES);
     const roll = "session-mesh roll --pause 2";
@@ -68,7 +68,7 @@ describe.skipIf(whyNot)("a restart behind a local proxy", { timeout: 10 * MINUTE
     expect(await site.try(`${roll} --proxy apache2 systemctl restart tomcat10`)).toBe("exit 0\n");
     expect([await slow, (await logins()) - before]).toEqual(["1", 1]);
     await crowd.leave();
-    expect(crowd.takeHarm()).toEqual(NO_HARM);
+    expect(crowd.takeFaults()).toEqual([]);
     await expectApacheAsBefore();
   });
 
@@ -115,12 +115,12 @@ describe.skipIf(whyNot)("a restart behind a local proxy", { timeout: 10 * MINUTE
     const upgrade = one.start("session-mesh upgrade --proxy apache2 ./session-mesh.deb");
     await upgrade.until("it waits", () => /Waiting.*lock/.test(upgrade.output), 3 * MINUTES);
     expect(await two.run(`sleep 3; ${processes}`)).toBe(before[0]);
-    const crowd = new Crowd(site.url, 12);
+    const crowd = startSlowShoppers(site.url, 12);
     whenOver(() => crowd.leave());
     await two.run("systemctl stop updates");
     expect([await upgrade.exited, upgrade.output]).toEqual([0, expect.stringContaining("Done.")]);
     expect(await two.run(processes)).not.toBe(before[0]);
     expect([await stateOf("worker"), await stateOf("unused")]).toEqual(["active", "inactive"]);
-    expect([crowd.takeHarm(), (await logins()) - before[1]]).toEqual([NO_HARM, 1]);
+    expect([crowd.takeFaults(), (await logins()) - before[1]]).toEqual([[], 1]);
   });
 });

@@ -4,9 +4,10 @@
  */
 import { MINUTES } from "@session-mesh/rig";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Crowd } from "../../kit/crowd/crowd.js";
+import { startSlowShoppers } from "../../kit/crowd/example-shop.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import { untilPasses } from "../site/guide-site.js";
-import { Crowd, NO_HARM } from "./crowd.js";
 import { blocksIn, OLD_CHECK, PLAIN_PROXY, PlainSite, USE_ARCHIVE } from "./plain-site.js";
 import { VIRTUAL_HOST, whyNoPlainSite } from "./plain-site.js";
 
@@ -190,9 +191,9 @@ describe.skipIf(whyNot)("setup", { timeout: 10 * MINUTES }, () => {
     expect(one.read("/etc/session-mesh/site.conf")).toContain("sudo=yes");
     // scp cannot work with a login script that prints.
     await two.run("rm /home/admin/.bashrc");
-    crowd = new Crowd(site.url, 20);
+    crowd = startSlowShoppers(site.url, 20);
     expect(await site.try("session-mesh deploy shop-2.war")).toMatch(/^exit 0/);
-    expect(crowd.takeHarm()).toEqual(NO_HARM);
+    expect(crowd.takeFaults()).toEqual([]);
   });
 
   test("upgrades a Tomcat that shutdown.sh stops, beside the folder of an old one", async () => {
@@ -201,7 +202,7 @@ describe.skipIf(whyNot)("setup", { timeout: 10 * MINUTES }, () => {
     );
     const output = await site.try("session-mesh upgrade session-mesh.deb");
     expect(output).toMatch(/^exit 0.*admin@web2: Stopping Tomcat/s);
-    expect(crowd!.takeHarm()).toEqual(NO_HARM);
+    expect(crowd!.takeFaults()).toEqual([]);
     expect(await two.run("systemctl cat tomcat")).not.toContain("session-mesh-step");
   });
 
@@ -215,13 +216,13 @@ describe.skipIf(whyNot)("setup", { timeout: 10 * MINUTES }, () => {
       /^exit 0.*web1: Stopping Tomcat.*Done/s,
     );
     // This test has stopped Apache under its users.
-    crowd!.takeHarm();
+    crowd!.takeFaults();
   });
 
   test("removes that site at once, and fails no request", async () => {
     await site.balanceBy(OLD_CHECK);
     expect(await site.try("session-mesh remove --discard-sessions")).toMatch(/^exit 0.*Done/s);
-    expect(crowd!.takeHarm().failed).toEqual([]);
+    expect(crowd!.takeFaults().filter((fault) => fault.startsWith("failed"))).toEqual([]);
     await site.onAll("test ! -e /etc/apache2/conf-enabled/session-mesh-ready.conf");
     await two.run(
       "test ! -e /usr/bin/session-mesh -a ! -e /opt/tomcat/lib/session-mesh-tomcat10.jar",

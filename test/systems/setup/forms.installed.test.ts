@@ -4,9 +4,9 @@
  * The tests build on each other.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { startCustomers } from "../../kit/crowd/example-shop.js";
 import { MINUTES, until, whenOver } from "../../kit/index.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
-import { Customers } from "../site/customers.js";
 import { expectShown, untilPasses } from "../site/guide-site.js";
 import { blocksIn, PlainSite, USE_ARCHIVE, whyNoPlainSite } from "./plain-site.js";
 
@@ -58,7 +58,7 @@ describe.skipIf(whyNot)("a host without dpkg", { timeout: 10 * MINUTES }, () => 
   afterAll(() => site.close(), 3 * MINUTES);
 
   test("the guide's commands print what it shows, and harm no user", async () => {
-    const customers = new Customers(site.url);
+    const customers = startCustomers(site.url);
     whenOver(() => customers.leave());
     await until("customers have logged in", () => customers.counts.logins >= 6, MINUTES);
     expectShown("TOMCAT", "2. Connect the site", await one.run("session-mesh setup web1 web2"));

@@ -3,16 +3,15 @@
  * The tests build on each other.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Crowd } from "../../kit/crowd/crowd.js";
+import { startChatters, startCustomers, startSlowShoppers } from "../../kit/crowd/example-shop.js";
 import { Browser, MINUTES, until } from "../../kit/index.js";
 import { blocksOf, sectionOf } from "../../kit/manual.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
-import { Customers } from "../site/customers.js";
 import { expectShown, untilPasses } from "../site/guide-site.js";
 import { hasHistory, previousPackage } from "../site/previous-package.js";
-import { Crowd, NO_HARM } from "./crowd.js";
 import { blocksIn, KILL_STEP, OLD_CHECK, PLAIN_PROXY, PlainSite } from "./plain-site.js";
 import { VIRTUAL_HOST, whyNoPlainSite } from "./plain-site.js";
-import { Sockets } from "./sockets.js";
 
 const USERS = 100;
 const SETUP = "session-mesh setup web1 web2";
@@ -45,17 +44,17 @@ const apacheLog = () => site.onAll("journalctl -qu apache2");
 async function expectUnnoticed(work: () => Promise<void>): Promise<void> {
   const [pids, customers, sockets] = [
     await tomcatPids(),
-    new Customers(site.url),
-    new Sockets(site.url, 6),
+    startCustomers(site.url),
+    startChatters(site.url, 6),
   ];
   await until("customers have logged in", () => customers.counts.logins >= 6, MINUTES);
   try {
     await work();
-    expect(await harm()).toEqual(NO_HARM);
+    expect(await harm()).toEqual([]);
   } finally {
     await Promise.all([customers.leave(), sockets.leave()]);
   }
-  expect([...customers.faults, ...(await sockets.leave())]).toEqual([]);
+  expect([...customers.faults, ...sockets.faults]).toEqual([]);
   expect(await tomcatPids()).toEqual(pids);
 }
 
@@ -69,10 +68,9 @@ async function idleUser(): Promise<() => Promise<string>> {
 const exitsOf = (outputs: string[]): number[] => outputs.map((it) => Number(/\d+/.exec(it)![0]));
 
 /** Each user must click once more, to show what the last restart has done. */
-async function harm(): Promise<ReturnType<Crowd["takeHarm"]>> {
-  const { requests } = crowd;
-  await until("the users have clicked", () => crowd.requests > requests + 2 * USERS, 2 * MINUTES);
-  return crowd.takeHarm();
+async function harm(): Promise<string[]> {
+  await crowd.untilMore(2 * USERS);
+  return crowd.takeFaults();
 }
 
 /** Kills the step on that machine as soon as its Tomcat is stopping. */
@@ -91,7 +89,7 @@ describe.skipIf(whyNot)("a site with users", { timeout: 15 * MINUTES }, () => {
     for (const machine of [one, two]) await machine.run("systemctl start tomcat10 apache2");
     for (const machine of [one, two]) await untilPasses(machine, "curl -fs localhost/shop/");
     await site.balanceBy(OLD_CHECK);
-    crowd = new Crowd(site.url, USERS);
+    crowd = startSlowShoppers(site.url, USERS);
     plainFiles = await site.files();
   }, 10 * MINUTES);
 
@@ -131,7 +129,7 @@ describe.skipIf(whyNot)("a site with users", { timeout: 15 * MINUTES }, () => {
   test("the first deploy needs no health check, and harms no user", async () => {
     const output = await site.try("session-mesh deploy shop-2.war");
     expect(output).toMatch(/^exit 0/);
-    expect(await harm()).toEqual(NO_HARM);
+    expect(await harm()).toEqual([]);
   });
 
   test("with the optional check, the users of a Tomcat that stops keep their sessions", async () => {
@@ -139,7 +137,7 @@ describe.skipIf(whyNot)("a site with users", { timeout: 15 * MINUTES }, () => {
     for (const machine of [one, two])
       await untilPasses(machine, "session-mesh doctor | grep -q 'gets a health check every'");
     expect(await site.try("session-mesh roll systemctl restart tomcat10")).toMatch(/^exit 0/);
-    expect(await harm()).toEqual(NO_HARM);
+    expect(await harm()).toEqual([]);
   });
 
   test("a second setup finds nothing to do", async () => {
@@ -174,7 +172,7 @@ describe.skipIf(whyNot)("a site with users", { timeout: 15 * MINUTES }, () => {
     await site.balanceBy(CHECK);
     await untilPasses(three, "session-mesh doctor | grep -q 'gets a health check every'");
     expect(one.read("/etc/session-mesh/site.conf")).toContain('hosts="web1 web2 web3"');
-    expect(await harm()).toEqual(NO_HARM);
+    expect(await harm()).toEqual([]);
   });
 
   test("upgrade refuses a package that is two versions away, and one that is cut off", async () => {
@@ -201,7 +199,7 @@ describe.skipIf(whyNot)("a site with users", { timeout: 15 * MINUTES }, () => {
     expect(await site.try("session-mesh upgrade session-mesh.deb")).toMatch(/^exit 0/);
     expect(await site.onAll(digest)).not.toContain(older[0]);
     await one.run("session-mesh status --wait 60");
-    expect(await harm()).toEqual(NO_HARM);
+    expect(await harm()).toEqual([]);
   });
 
   test("upgrade does not take out the last host that serves", async () => {
@@ -224,7 +222,7 @@ describe.skipIf(whyNot)("a site with users", { timeout: 15 * MINUTES }, () => {
       for (const command of ["roll systemctl restart tomcat10", "deploy shop-1.war"])
         expect(await site.try(`session-mesh ${command}`)).toMatch(/^exit 1.*own Manager back/s);
       expect(await comesBack()).toBe("1");
-      expect(await harm()).toEqual(NO_HARM);
+      expect(await harm()).toEqual([]);
 
       await one.run(age);
       expect(await site.try(REMOVE)).toMatch(/^exit 0.*Not finished/s);

@@ -3,10 +3,11 @@
  * and comes from the archive. The tests build on each other.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { MINUTES, until } from "../../kit/index.js";
+import { Crowd } from "../../kit/crowd/crowd.js";
+import { startSlowShoppers } from "../../kit/crowd/example-shop.js";
+import { MINUTES } from "../../kit/index.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import { blocks, untilPasses } from "../site/guide-site.js";
-import { Crowd, type Harm, NO_HARM } from "./crowd.js";
 import { blocksIn, KILL_STEP, OLD_CHECK, PlainSite, USE_ARCHIVE } from "./plain-site.js";
 import { whyNoPlainSite } from "./plain-site.js";
 
@@ -23,10 +24,9 @@ let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
 let crowd: Crowd;
 
 /** Each user must click once more, to show what the last restart has done. */
-async function harm(): Promise<Harm> {
-  const { requests } = crowd;
-  await until("the users have clicked", () => crowd.requests > requests + 3 * USERS, 2 * MINUTES);
-  return crowd.takeHarm();
+async function harm(): Promise<string[]> {
+  await crowd.untilMore(3 * USERS);
+  return crowd.takeFaults();
 }
 
 describe.skipIf(whyNot)("a setup with a restart", { timeout: 10 * MINUTES }, () => {
@@ -41,7 +41,7 @@ describe.skipIf(whyNot)("a setup with a restart", { timeout: 10 * MINUTES }, () 
       systemctl daemon-reload; systemctl start tomcat apache2`);
     for (const machine of site.machines) await untilPasses(machine, "curl -fs localhost/shop/");
     await site.balanceBy(OLD_CHECK);
-    crowd = new Crowd(site.url, USERS);
+    crowd = startSlowShoppers(site.url, USERS);
     await harm();
   }, 10 * MINUTES);
 
@@ -70,7 +70,7 @@ describe.skipIf(whyNot)("a setup with a restart", { timeout: 10 * MINUTES }, () 
     expect(outputs.join()).toMatch(/^exit 130.*,exit 1\n.*web2: .*SM_SITE_STEP/s);
     await killing;
     expect(await site.try(`${RESTART} --held`)).toMatch(/^exit 0.*remove the hold.*Done\./s);
-    expect(await harm()).toEqual(NO_HARM);
+    expect(await harm()).toEqual([]);
   });
 
   test("remove logs the users out only if it is told to, and fails no request", async () => {
@@ -78,7 +78,7 @@ describe.skipIf(whyNot)("a setup with a restart", { timeout: 10 * MINUTES }, () 
       /^exit 1.*SM_SITE_REMOVAL_LOGS_OUT.*Nothing was changed/s,
     );
     expect(await site.try("session-mesh remove --discard-sessions")).toMatch(/^exit 0.*Done/s);
-    expect(await harm()).toEqual({ ...NO_HARM, logouts: USERS });
+    expect(await harm()).toEqual(Array(USERS).fill(expect.stringMatching(/^logout/)));
   });
 
   test("without a hold, it says how many users may be logged out, also at its end", async () => {
@@ -86,6 +86,6 @@ describe.skipIf(whyNot)("a setup with a restart", { timeout: 10 * MINUTES }, () 
     expect(await site.try(`${SETUP} --no-hold --keep-sessions`)).toMatch(
       /^exit 0.*without a hold, up to \d+ users.*Done, but up to \d+ users may have been logged/s,
     );
-    expect((await harm()).failed).toEqual([]);
+    expect((await harm()).filter((fault) => fault.startsWith("failed"))).toEqual([]);
   });
 });

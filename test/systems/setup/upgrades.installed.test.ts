@@ -5,14 +5,15 @@
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Browser, MINUTES, QUICK_JVM, until, whenOver } from "../../kit/index.js";
+import { Cart } from "../../kit/crowd/cart.js";
+import { Crowd } from "../../kit/crowd/crowd.js";
+import { startCustomers, startHastyShoppers } from "../../kit/crowd/example-shop.js";
+import { MINUTES, QUICK_JVM, until, whenOver } from "../../kit/index.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import { BOOT_4, Builder } from "../../kit/sites/spring-boot/build.js";
 import { think } from "../../kit/sites/thinking.js";
 import { PREVIOUS } from "../compat/versions/build-release.js";
-import { Customers } from "../site/customers.js";
 import { blocks, NEW_CHECK, setUpByGuide, untilPasses } from "../site/guide-site.js";
-import { HastyCustomers } from "../site/hasty-customers.js";
 import { hasHistory, previousPackage } from "../site/previous-package.js";
 import { PlainSite, whyNoPlainSite } from "./plain-site.js";
 
@@ -32,49 +33,32 @@ if (whyNot) process.stderr.write(`The manual's upgrades are not tested: ${whyNot
 const site = new PlainSite();
 let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
 
-interface Users {
-  readonly faults: string[];
-  readonly counts: object;
-  leave(): Promise<void>;
-}
-
 /** Each of them logs in to the Spring Boot shop, and counts 30 visits. Then the next one comes. */
-function springUsers(url: string): Users {
-  const [faults, counts] = [[] as string[], { logins: 0, visits: 0 }];
-  let isOver = false;
+function springUsers(url: string): Crowd {
+  const crowd = new Crowd();
   async function visit(): Promise<void> {
-    const browser = new Browser();
-    const [, _csrf = ""] = /"_csrf".* value="(.*?)"/.exec(
-      (await browser.get(`${url}/login`)).text,
-    )!;
+    const visits = new Cart(crowd, `${url}/visits`);
+    const { text } = await visits.browser.get(`${url}/login`);
+    const [, _csrf = ""] = /"_csrf".* value="(.*?)"/.exec(text)!;
     const body = new URLSearchParams({ username: "ada", password: "demo", _csrf });
-    await browser.get(`${url}/login`, { method: "POST", body });
-    counts.logins += 1;
-    for (let count = 1; count <= 30; count++, counts.visits++) {
-      const { status, text } = await browser.get(`${url}/visits`);
-      if (text !== String(count)) throw new Error(`visit ${count} got ${status} ${text}`);
-      await think(300);
-    }
+    await visits.browser.post(`${url}/login`, body);
+    crowd.counts.logins += 1;
+    for (let count = 0; count < 30; count++) await visits.add({}).then(() => think(300));
   }
-  const loops = Array.from({ length: 6 }, async (_, index) => {
-    await think(index * 1_500);
-    while (!isOver) await visit().catch((error: unknown) => faults.push(String(error)));
-  });
-  return { faults, counts, leave: async () => void ((isOver = true), await Promise.all(loops)) };
+  return crowd.add(6, (index) => think(index * 1_500).then(() => crowd.repeat(visit)));
 }
 
 /** Runs the manual's command with this package among users. Both machines must have it afterwards. */
-async function expectNoHarm(command: string, deb: string, users: Users): Promise<void> {
-  const hasty = new HastyCustomers(site.url);
+async function expectNoHarm(command: string, deb: string, users: Crowd): Promise<void> {
+  const hasty = startHastyShoppers(site.url);
   whenOver(() => Promise.all([users.leave(), hasty.leave()]));
   await until("clicks overlap", () => hasty.counts.overlaps >= 20, MINUTES);
   expect(await site.try(command.trim().replaceAll(/\S+\.deb/g, `./${deb}`))).toMatch(/^exit 0/);
   const { overlaps } = hasty.counts;
   await until("more clicks overlap", () => hasty.counts.overlaps >= overlaps + 40, MINUTES);
   await Promise.all([users.leave(), hasty.leave()]);
-  process.stderr.write(`To ${deb}: ${JSON.stringify({ ...users.counts, ...hasty.counts })}\n`);
+  process.stderr.write(`To ${deb}: ${JSON.stringify([users.counts, hasty.counts])}\n`);
   expect([...users.faults, ...hasty.faults].slice(0, 10)).toEqual([]);
-  expect(hasty.counts.lostItems).toBe(0);
   const dist = "usr/lib/session-mesh/dist";
   await site.onAll(`dpkg-deb --extract ${deb} files; diff -rq files/${dist} /${dist}; rm -r files`);
 }
@@ -101,8 +85,8 @@ describe.skipIf(whyNot)("a site of the previous release", { timeout: 15 * MINUTE
   test("Tomcat loses nothing in an upgrade and its rollback", async () => {
     const [upgrade = ""] = blocks("UPGRADING", "A Tomcat site");
     const install = "apt install -y ./new.deb && ";
-    await expectNoHarm(install + upgrade, "session-mesh.deb", new Customers(site.url));
-    await expectNoHarm(upgrade, "previous.deb", new Customers(site.url));
+    await expectNoHarm(install + upgrade, "session-mesh.deb", startCustomers(site.url));
+    await expectNoHarm(upgrade, "previous.deb", startCustomers(site.url));
   });
 
   test("Spring Boot loses nothing in an upgrade and its rollback", async () => {

@@ -8,6 +8,8 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { WebSocket } from "ws";
+import { Crowd } from "../../kit/crowd/crowd.js";
+import { startShoppers } from "../../kit/crowd/example-shop.js";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import {
   MINUTES,
@@ -20,7 +22,7 @@ import {
 import { sharedSetup } from "../../kit/runner/shared-setup.js";
 import { SystemdSite } from "../../kit/sites/systemd-site.js";
 import { ROOT } from "../../kit/sources.js";
-import { buildWars, Users, type Visit, withAddresses } from "./deploy-shop.js";
+import { buildWars, withAddresses } from "./deploy-shop.js";
 import { copyPackages, guide, guideBlock } from "../../kit/sites/machines.js";
 import { PREVIOUS_VERSION } from "../compat/versions/build-release.js";
 import { untilPasses, whyNoSite } from "./guide-site.js";
@@ -107,31 +109,24 @@ async function untilBothGetVisitors(): Promise<void> {
   await until("new visitors get both routes", hasBoth, 3 * MINUTES);
 }
 
-/** Does something while users shop, and returns their requests. */
-async function watch(name: string, action: (users: Users) => Promise<unknown>): Promise<Visit[]> {
-  const users = new Users(balancer.url);
-  const untilMore = (count = users.visits.length + 100) =>
-    until("users have shopped", () => users.visits.length >= count, 2 * MINUTES);
+/** Does something while users shop, and returns their faults. */
+async function watch(name: string, action: (users: Crowd) => Promise<unknown>): Promise<string[]> {
+  const users = startShoppers(balancer.url);
   try {
-    await untilMore();
+    await users.untilMore(100);
     await action(users);
-    await untilMore();
+    await users.untilMore(100);
   } finally {
     await users.leave();
   }
-  const { visits } = users;
-  const longestMs = Math.round(Math.max(...visits.map(({ tookMs }) => tookMs)));
-  const counts = `${faultsOf(visits).length} of ${visits.length} requests failed`;
-  process.stderr.write(`${name}: ${counts}; the longest took ${longestMs} ms\n`);
-  return visits;
+  process.stderr.write(`${name}: `);
+  return users.takeFaults();
 }
 
-const faultsOf = (visits: readonly Visit[]): string[] => visits.flatMap(({ fault }) => fault ?? []);
-
 /** A row of the table: the action fails no request. */
-function unnoticed(action: (users: Users) => Promise<unknown>) {
+function unnoticed(action: (users: Crowd) => Promise<unknown>) {
   return async ({ task }: { task: { name: string } }): Promise<void> => {
-    expect(faultsOf(await watch(task.name, action))).toEqual([]);
+    expect(await watch(task.name, action)).toEqual([]);
   };
 }
 
@@ -297,12 +292,12 @@ describe.skipIf(whyNot)("the administrator", { timeout: 10 * MINUTES }, () => {
     await onBoth("cp shop-1.war /var/lib/tomcat10/webapps/other.war");
     for (const server of [one, two])
       await untilPasses(server, "curl -fs localhost:8080/other/cart");
-    const visits = await watch("copies one WAR to both", async () => {
+    const faults = await watch("copies one WAR to both", async () => {
       await onBoth("cp shop-3.war /var/lib/tomcat10/webapps/other.war");
       const isNew = "curl -si localhost:8080/other/cart | grep -q 'Shop-Version: 3'";
       for (const server of [one, two]) await untilPasses(server, isNew);
     });
-    expect(faultsOf(visits)).toEqual([]);
+    expect(faults).toEqual([]);
   });
 
   test(

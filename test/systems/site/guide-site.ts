@@ -4,11 +4,12 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect } from "vitest";
+import { Crowd } from "../../kit/crowd/crowd.js";
 import { listen, MINUTES, Program, until } from "../../kit/index.js";
 import { blocksOf, sectionOf } from "../../kit/manual.js";
 import { inClone, siteCommand, writeTools } from "../../kit/sites/shipped-scripts.js";
 import { SystemdSite } from "../../kit/sites/systemd-site.js";
-import { buildWars, type Users, withAddresses } from "./deploy-shop.js";
+import { buildWars, withAddresses } from "./deploy-shop.js";
 import { linesMissing } from "../../kit/shown-output.js";
 import { copyPackages, guide, type Result } from "../../kit/sites/machines.js";
 import { type SystemdServer, whyNoSystemd } from "../../kit/sites/machines-systemd.js";
@@ -61,12 +62,9 @@ export async function setUpByGuide(one: SystemdServer, two: SystemdServer): Prom
 }
 
 /** Judges the requests since the last call. The users keep their carts. */
-export function expectServed(users: Users | undefined): void {
-  const visits = users?.visits.splice(0) ?? [];
-  const faults = visits.flatMap(({ fault }) => fault ?? []);
-  process.stderr.write(`${faults.length} of ${visits.length} requests failed\n`);
-  expect(visits.length).toBeGreaterThan(100);
-  expect(faults.slice(0, 10)).toEqual([]);
+export function expectServed(users: Crowd | undefined): void {
+  expect(users?.requests).toBeGreaterThan(100);
+  expect(users?.takeFaults().slice(0, 10)).toEqual([]);
 }
 
 /** Whether a user keeps the cart who fills it on the Tomcat at one address and goes to another. */

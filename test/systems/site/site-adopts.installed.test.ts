@@ -3,9 +3,9 @@ import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { startShoppers } from "../../kit/crowd/example-shop.js";
 import { Browser, MINUTES, runNode, until } from "../../kit/index.js";
 import { BUILT } from "../../kit/sidecars/sidecars.js";
-import { Users } from "./deploy-shop.js";
 import {
   blocks,
   expectServed,
@@ -112,7 +112,7 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
       server.write("/etc/apache2/shop.conf", PROXY_LINES);
       await server.run("systemctl reload apache2");
     }
-    const users = new Users(await site.balanceBy(HOLDING), 4 * MINUTES);
+    const users = startShoppers(await site.balanceBy(HOLDING), 4 * MINUTES);
     try {
       await sleep(3_000);
       for (const server of [one, two]) {
@@ -124,8 +124,6 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
     } finally {
       await users.leave();
     }
-    const longestMs = Math.max(...users.visits.map(({ tookMs }) => tookMs));
-    process.stderr.write(`The longest request took ${Math.round(longestMs / 1_000)} s\n`);
     expectServed(users);
     await site.balanceBy(NEW_CHECK);
     await expectWell(one);

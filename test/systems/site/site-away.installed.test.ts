@@ -7,10 +7,10 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { MINUTES } from "@session-mesh/rig";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { startShoppers } from "../../kit/crowd/example-shop.js";
 import { ROOT } from "../../kit/sources.js";
 import { INSTALLED } from "../../kit/sites/shipped-scripts.js";
 import { ANSIBLE, runTasks } from "./ansible.js";
-import { Users } from "./deploy-shop.js";
 import {
   blocks,
   expectServed,
@@ -53,7 +53,7 @@ const install = (file: string, flags: { off?: SystemdServer[]; strategy?: string
 async function unnoticed(chore: () => Promise<unknown>): Promise<void> {
   // Until the balancer has noticed what came before.
   await sleep(6_000);
-  const users = new Users(url);
+  const users = startShoppers(url);
   try {
     await sleep(2_000);
     await chore();

@@ -3,8 +3,9 @@
  * session-mesh. The tests build on each other.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Crowd } from "../../kit/crowd/crowd.js";
+import { startShoppers } from "../../kit/crowd/example-shop.js";
 import { Browser, MINUTES } from "../../kit/index.js";
-import { Users } from "./deploy-shop.js";
 import {
   blocks,
   canMove,
@@ -39,7 +40,7 @@ const ADD_STAFF = `
 
 const site = new GuideSite();
 let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
-let users: Users | undefined;
+let users: Crowd | undefined;
 let installed = "";
 
 const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
@@ -53,7 +54,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     [, installed = ""] = await setUpByGuide(one, two);
     const url = await site.balanceBy(NEW_CHECK);
     await untilPasses(two, "session-mesh doctor | grep -q 'gets a health check every'");
-    users = new Users(url);
+    users = startShoppers(url);
   }, 10 * MINUTES);
 
   afterAll(async () => {
@@ -121,13 +122,15 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     await one.run(`systemctl stop staff
       session-mesh tomcat uninstall /srv/staff --discard-sessions
       rm -r /srv/staff /etc/systemd/system/staff.service; systemctl daemon-reload`);
-    users = new Users(
+    users = startShoppers(
       await site.balanceBy(NEW_CHECK.replace(/.*http-check expect.*\n/, ACCEPT_404)),
     );
     const outputs = await site.run(DISCONNECT);
-    const faults = (await users.leave()).flatMap(({ fault }) => fault ?? []);
+    const faults = await users.leave();
     // The users lose their carts, and so get 200 with another count.
-    expect(new Set(faults.map((fault) => fault.split(" ")[0]))).toEqual(new Set(["200"]));
+    expect(new Set(faults.map((fault) => / gave (\d+)/.exec(fault)?.[1]))).toEqual(
+      new Set(["200"]),
+    );
     const url = await site.balanceBy(OLD_CHECK);
     const warning = expect.stringMatching(
       /404.*old health check.*log in again.*Stopped Tomcat.*\/shop serves/s,

@@ -3,8 +3,8 @@ import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTES } from "@session-mesh/rig";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { startShoppers } from "../../kit/crowd/example-shop.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
-import { Users } from "./deploy-shop.js";
 import {
   expectServed,
   GuideSite,
@@ -33,7 +33,7 @@ const untilTells = (server: SystemdServer, fact: string) =>
   untilPasses(server, `curl -fsi -H 'Session-Mesh-Roll: 1' '${READY}' | grep -q '${fact}'`);
 
 async function unnoticed<T>(chore: () => Promise<T>): Promise<T> {
-  const users = new Users(url);
+  const users = startShoppers(url);
   const result = await chore().finally(() => users.leave());
   expectServed(users);
   return result;

@@ -5,9 +5,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { MINUTES } from "@session-mesh/rig";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Crowd } from "../../kit/crowd/crowd.js";
+import { startShoppers } from "../../kit/crowd/example-shop.js";
 import { sectionOf } from "../../kit/manual.js";
 import { ANSIBLE, runTasks } from "./ansible.js";
-import { Users } from "./deploy-shop.js";
 import {
   blocks,
   canMove,
@@ -45,7 +46,7 @@ if (whyNot) process.stderr.write(`The chores of the guide's site are not tested:
 const site = new GuideSite();
 let [one, two, three] = [] as unknown as [SystemdServer, SystemdServer, SystemdServer];
 let url: string;
-let users: Users | undefined;
+let users: Crowd | undefined;
 let [firstToken, firstKey] = ["", ""];
 
 const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
@@ -74,7 +75,7 @@ async function rebuild(server: SystemdServer): Promise<void> {
 async function unnoticed(chore: () => Promise<unknown>): Promise<void> {
   // Until the balancer has taken both Tomcats back.
   await sleep(6_000);
-  users = new Users(url);
+  users = startShoppers(url);
   try {
     await sleep(2_000);
     await chore();

@@ -6,9 +6,10 @@
 import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Crowd } from "../../kit/crowd/crowd.js";
+import { startShoppers } from "../../kit/crowd/example-shop.js";
 import { Browser, MINUTES, runNode } from "../../kit/index.js";
 import { BUILT } from "../../kit/sidecars/sidecars.js";
-import { Users } from "./deploy-shop.js";
 import {
   blocks,
   expectServed,
@@ -37,7 +38,7 @@ const [UPGRADE = ""] = blocks("TOMCAT-BY-HAND", "Upgrade");
 
 const site = new GuideSite();
 let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
-let users: Users | undefined;
+let users: Crowd | undefined;
 
 const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
 
@@ -82,7 +83,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     expect(outputs.map((output) => output.includes('"/shop" also runs on'))).toEqual([false, true]);
     const url = await site.balanceBy(NEW_CHECK);
     await untilPasses(two, "session-mesh doctor | grep -q 'gets a health check every'");
-    users = new Users(url);
+    users = startShoppers(url);
     // A site that installed by hand takes these steps in each Manager's `keyFile`.
     await onBoth(`echo ${NEW_KEY} >>${KEY_FILE}`);
     expect(await verifyRestart(url)).toMatchObject({ ok: true, isLoginTested: true });
@@ -91,7 +92,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     // The old key is removed when its sessions have ended.
     await users.leave();
     expectServed(users);
-    users = new Users(url);
+    users = startShoppers(url);
     await onBoth(`sed -i 2d ${KEY_FILE}`);
   });
 

@@ -6,10 +6,11 @@ import { execFileSync } from "node:child_process";
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Crowd } from "../../kit/crowd/crowd.js";
+import { startCustomers, startHastyShoppers } from "../../kit/crowd/example-shop.js";
 import { MINUTES, until } from "../../kit/index.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import { INSTALLED } from "../../kit/sites/shipped-scripts.js";
-import { Customers } from "./customers.js";
 import {
   blocks,
   expectWell,
@@ -21,7 +22,6 @@ import {
   WEBAPPS,
   whyNoSite,
 } from "./guide-site.js";
-import { HastyCustomers } from "./hasty-customers.js";
 import { hasHistory, previousPackage } from "./previous-package.js";
 
 const CONNECTOR =
@@ -37,13 +37,13 @@ if (whyNot) process.stderr.write(`The rollback of the guide's site is not tested
 const site = new GuideSite();
 let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
 let url: string;
-let customers: Customers | undefined;
-let hasty: HastyCustomers | undefined;
+let customers: Crowd | undefined;
+let hasty: Crowd | undefined;
 
 const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
 
-async function arrive(): Promise<Customers> {
-  const arrived = (customers = new Customers(url));
+async function arrive(): Promise<Crowd> {
+  const arrived = (customers = startCustomers(url));
   await until("the customers have logged in", () => arrived.counts.logins >= 10, MINUTES);
   return arrived;
 }
@@ -91,7 +91,7 @@ describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }
 
   test("keeps each login, cart and logout through an upgrade and its rollback", async () => {
     const shopping = await arrive();
-    const clicking = (hasty = new HastyCustomers(url));
+    const clicking = (hasty = startHastyShoppers(url));
     await until("clicks overlap", () => clicking.counts.overlaps >= 10, MINUTES);
     // The machine that runs the upgrade still has the previous package.
     site.main = join(site.folder, "previous/usr/lib/session-mesh/dist/main.js");
@@ -111,7 +111,6 @@ describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }
     const counts = { ...shopping.counts, hasty: clicking.counts };
     process.stderr.write(`The customers made ${JSON.stringify(counts)}\n`);
     expect([...shopping.faults, ...clicking.faults].slice(0, 10)).toEqual([]);
-    expect(clicking.counts.lostItems).toBe(0);
   });
 
   test("has customers who notice a restart without session-mesh", async () => {

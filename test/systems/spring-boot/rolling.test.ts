@@ -1,6 +1,7 @@
 /** Two copies of examples/spring-boot, without Actuator, restart one after the other. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Crowd } from "../../kit/crowd/crowd.js";
 import { MINUTES, READINESS_PATH, until, whenOver } from "../../kit/index.js";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { BOOT_3, BOOT_4, Builder } from "../../kit/sites/spring-boot/build.js";
@@ -8,37 +9,28 @@ import { type App, missing, Shopper, Site } from "../../kit/sites/spring-boot/si
 
 /** One user stays through the whole deploy, and others come and go. */
 function startUsers(url: string) {
-  const faults: string[] = [];
+  const crowd = new Crowd();
   const servers: (string | null)[] = [];
-  let isOver = false;
   const visit = async (purchasesMax: number): Promise<void> => {
     const user = new Shopper(url);
     await user.logIn();
     for (let count = 0; count < purchasesMax; count++) {
       servers.push((await user.buy()).headers.get("served-by"));
       await user.ask(200, "/slow?ms=0");
-      if (isOver) break;
+      if (crowd.isOver) break;
       await sleep(100);
     }
     await user.logOut();
   };
-  const loops = [Infinity, 5].map(async (purchasesMax) => {
-    while (faults.length === 0) {
-      await visit(purchasesMax).catch((error) => faults.push(error.message));
-      if (isOver) return;
-    }
-  });
+  for (const purchasesMax of [Infinity, 5])
+    crowd.add(1, () => crowd.repeat(() => visit(purchasesMax)));
   return {
     async untilServedBy({ port }: App): Promise<void> {
       servers.length = 0;
-      const isServed = () => faults.length > 0 || servers.includes(String(port));
+      const isServed = () => crowd.faults.length > 0 || servers.includes(String(port));
       await until("the copy gets requests", isServed, MINUTES);
     },
-    async leave(): Promise<string[]> {
-      isOver = true;
-      await Promise.all(loops);
-      return faults;
-    },
+    leave: () => crowd.leave(),
   };
 }
 

@@ -1,6 +1,8 @@
 /** P7 for PHP and Django: users go on while each sidecar restarts, with the default delays. */
+import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { Crowd } from "../../../kit/crowd/crowd.js";
 import { missing } from "../../../kit/processes/debian.js";
 import { Browser, startGate, whenOver } from "../../../kit/index.js";
 import { ask } from "../../../kit/sidecars/raw-client.js";
@@ -19,28 +21,19 @@ async function logIn(origin: string): Promise<Browser> {
   return user;
 }
 
-/** Sends forms and reads them back. The returned function ends that, and lists what went wrong. */
-async function sendForms(origin: string): Promise<() => Promise<string[]>> {
-  const [user, done] = [await logIn(origin), new AbortController()];
-  const faults: string[] = [];
-  const sending = (async () => {
-    for (let count = 0; !done.signal.aborted; count++) {
-      const value = String(count);
-      const sent = await user.post(`${origin}/set?key=form`, new URLSearchParams({ value }));
-      const shown = await user.get(`${origin}/show`);
-      const isKept =
-        shown.text.replaceAll(" ", "") === JSON.stringify({ user: "ada", form: value });
-      if (sent.text !== "set" || !isKept) faults.push(`${origin}: ${sent.status}, ${shown.text}`);
-      await sleep(300);
-    }
-  })().catch((error: unknown) => faults.push(`${origin}: ${String(error)}`));
-  const end = async (): Promise<string[]> => {
-    done.abort();
-    await sending;
-    return faults;
+/** Sends forms and reads them back. */
+async function sendForms(origin: string): Promise<Crowd> {
+  const [user, crowd] = [await logIn(origin), new Crowd()];
+  whenOver(() => crowd.leave());
+  const send = async (): Promise<void> => {
+    const value = randomUUID();
+    const sent = await user.post(`${origin}/set?key=form`, new URLSearchParams({ value }));
+    const shown = await user.get(`${origin}/show`);
+    const isKept = shown.text.replaceAll(" ", "") === JSON.stringify({ user: "ada", form: value });
+    if (sent.text !== "set" || !isKept) throw new Error(`${origin}: ${sent.status}, ${shown.text}`);
+    await sleep(300);
   };
-  whenOver(end);
-  return end;
+  return crowd.add(1, () => crowd.repeat(send));
 }
 
 /** Holds a request between its read and its write. */
@@ -112,7 +105,7 @@ test.skipIf(lacking !== "")(
     await restartSidecar(one, two);
     for (const balancer of balancers) await one.untilUsedBy(balancer);
     await restartSidecar(two, one);
-    expect((await Promise.all(users.map((end) => end()))).flat()).toEqual([]);
+    expect((await Promise.all(users.map((each) => each.leave()))).flat()).toEqual([]);
     await crashSidecar(one, two);
   },
 );

@@ -3,13 +3,14 @@ import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Crowd } from "../../../kit/crowd/crowd.js";
 import { Browser, MINUTES, READINESS_PATH } from "../../../kit/index.js";
 import { whyNoSystemd } from "../../../kit/sites/machines-systemd.js";
 import { JAVA_21, missingFor } from "../../../kit/sites/tomcats.js";
 import { buildCdiApp, OPEN_WEB_BEANS, WELD } from "../cdi-apps.js";
 import type { Act } from "./act.js";
 import { type Host, Hosts, type Installation, JAVA_8 } from "./hosts.js";
-import { post, Users } from "./users.js";
+import { post, startUsers } from "./users.js";
 
 const MOJARRA = "org.glassfish:jakarta.faces:4.0.11";
 const WAIT_MS_MAX = 3_000;
@@ -48,9 +49,9 @@ const killAt = (host: Host, name: Act, line: string): Promise<string> =>
   host.run(`rm -f /tmp/out; mkfifo /tmp/out; ${host.lineOf(name)} >/tmp/out &
     grep -qm1 '${line}' /tmp/out; kill -KILL $! || true; wait`);
 
-async function expectNoHarm(users: Users): Promise<void> {
-  await users.leave();
-  expect(users.harm).toEqual([]);
+async function expectNoHarm(users: Crowd): Promise<void> {
+  await users.untilMore(30);
+  expect((await users.leave()).slice(0, 10)).toEqual([]);
   expect(users.longestMs).toBeLessThan(WAIT_MS_MAX);
 }
 
@@ -71,9 +72,9 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
     const [plainFiles, [start]] = [await one.files(), (await one.get(`/${app}/`)).split(" ")];
     const idle = await logIn(one, app, "connection");
     const [early, late] = [await logIn(one, app, "name=early"), await logIn(one, app, "name=late")];
-    const users = new Users(`${one.url}/${app}`);
-    const readers = new Users(`${one.url}/mail-${app}`);
-    await users.goOn();
+    const users = startUsers(`${one.url}/${app}`);
+    const readers = startUsers(`${one.url}/mail-${app}`);
+    await users.untilMore(30);
 
     expect(await one.act("inspect")).toMatch(/^exit 0\n\{"sessions".*cannot share connection/);
     expect(await one.files()).toBe(plainFiles);
@@ -103,7 +104,7 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
     await expectNoHarm(users);
     await expectNoHarm(readers);
     expect(await post(idle, `${one.url}/${app}/connection`)).toBe("true");
-    expect(await one.get(`/${app}/`)).toBe(`${start} ${users.logins + 3} 2`);
+    expect(await one.get(`/${app}/`)).toBe(`${start} ${users.counts.logins + 3} 2`);
     expect(await one.log()).not.toMatch(/SEVERE|Exception(?!: java.lang.Object)/);
 
     await one.run(`systemctl restart ${one.unit}`);
@@ -116,7 +117,7 @@ describe.skipIf(whyNot)("a running Tomcat", { timeout: 6 * MINUTES }, () => {
     const plainFiles = await one.files();
     const idle = await logIn(one, "shop");
     await fill(one, "shop", 1_500, 1_000);
-    const users = new Users(`${one.url}/shop`);
+    const users = startUsers(`${one.url}/shop`);
 
     await one.run("systemctl stop session-mesh");
     expect(await one.act("connectLive")).toMatch(/^exit 1/);

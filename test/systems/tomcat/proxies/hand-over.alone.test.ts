@@ -3,6 +3,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { Crowd } from "../../../kit/crowd/crowd.js";
+import { areSplit, ItemShopper } from "../../../kit/crowd/item-shopper.js";
 import { Browser, MINUTES, READINESS_PATH, until } from "../../../kit/index.js";
 import { blocksOf } from "../../../kit/manual.js";
 import {
@@ -30,64 +32,28 @@ const SLOW_PAGE_MS = 3_000;
 
 const CLICK_AFTER_MS = 1_200;
 
-class Shopper {
-  readonly #browser = new Browser();
-  readonly #site: string;
-  readonly #added: string[] = [];
-  failed = 0;
-  /** How often a click ran on another Tomcat than the slow page beside it. */
-  moves = 0;
-
-  constructor(site: string) {
-    this.#site = site;
-  }
-
-  /** Resolves to the Tomcat that answered. */
-  async ask(page: string): Promise<string | null> {
-    const { status, headers } = await this.#browser.post(`${this.#site}/shop/${page}`);
-    if (status !== 200) this.failed++;
-    return headers.get("tomcat");
-  }
-
-  async clickBesideASlowPage(): Promise<void> {
-    const slow = this.#add(SLOW_PAGE_MS);
-    await sleep(CLICK_AFTER_MS);
-    if (new Set(await Promise.all([slow, this.#add(0)])).size > 1) this.moves++;
-  }
-
-  #add(workMs: number): Promise<string | null> {
-    const item = String(this.#added.length);
-    this.#added.push(item);
-    return this.ask(`add?item=${item}&after=${workMs}`);
-  }
-
-  async lost(): Promise<number> {
-    const shown = (await this.#browser.get(`${this.#site}/shop/show`)).text.split(" ");
-    return this.#added.filter((item) => !shown.includes(item)).length;
-  }
-}
-
-const sum = (counts: readonly number[]): number => counts.reduce((a, b) => a + b, 0);
-
 /** Lets new users shop while `deploy` runs. */
 async function shopDuring(site: string, deploy: () => Promise<void>) {
-  const users = Array.from({ length: USERS }, () => new Shopper(site));
+  const users = Array.from({ length: USERS }, () => new ItemShopper(() => `${site}/shop`));
   for (const user of users) await user.ask("new");
-  const end = new AbortController();
-  const shop = async (user: Shopper, index: number): Promise<void> => {
+  // How often a click ran on another Tomcat than the slow page beside it.
+  let moves = 0;
+  const crowd = new Crowd();
+  crowd.add(USERS, async (index) => {
+    const user = users[index]!;
     await sleep((index * SLOW_PAGE_MS) / USERS);
-    while (!end.signal.aborted) await user.clickBesideASlowPage();
-  };
-  await Promise.all([deploy().finally(() => end.abort()), ...users.map(shop)]);
-  return {
-    failed: sum(users.map((user) => user.failed)),
-    moves: sum(users.map((user) => user.moves)),
-    lost: sum(await Promise.all(users.map((user) => user.lost()))),
-  };
+    await crowd.repeat(async () => {
+      const click = sleep(CLICK_AFTER_MS).then(() => user.add());
+      if (await areSplit(user.add(`after=${SLOW_PAGE_MS}`), click)) moves++;
+    });
+  });
+  await deploy().finally(() => crowd.leave());
+  const lost = (await Promise.all(users.map((user) => user.lost()))).flat().length;
+  return { failed: crowd.faults.length, moves, lost };
 }
 
 async function untilBalanced(site: string): Promise<void> {
-  const visit = () => new Shopper(site).ask("show");
+  const visit = async () => (await new Browser().post(`${site}/shop/show`)).headers.get("tomcat");
   const isBalanced = async () => new Set([await visit(), await visit()].filter(Boolean)).size === 2;
   await until("both Tomcats get visitors", isBalanced, MINUTES);
 }

@@ -2,8 +2,10 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
+import { Cart } from "../../../kit/crowd/cart.js";
+import { Crowd } from "../../../kit/crowd/crowd.js";
 import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
-import { Browser, MINUTES, until, whenOver } from "../../../kit/index.js";
+import { MINUTES, whenOver } from "../../../kit/index.js";
 import { missingProxy } from "../../../kit/sites/proxies.js";
 import { missingFor, type Release } from "../../../kit/sites/tomcats.js";
 import { type Machine, prepareMachines } from "./machines.js";
@@ -14,67 +16,38 @@ const THINKING_MS = 250;
 const missing = missingProxy ?? missingFor("9") ?? missingFor("11");
 if (missing) process.stderr.write(`Deploys behind proxies are not tested: ${missing}\n`);
 
-/** Two users for each proxy, who order and look at their cart in turn. */
-class Shoppers {
-  readonly faults: string[] = [];
-  count = 0;
+/** Two users for each proxy, who order and look at their cart. */
+class Shoppers extends Crowd {
   readonly #proxies: readonly (readonly [name: string, url: string])[];
-  readonly #loops: Promise<void>[];
-  #isOver = false;
 
   constructor(proxies: readonly (readonly [string, string])[]) {
-    this.#proxies = proxies;
-    this.#loops = [...proxies, ...proxies].map(([name, url]) => this.#shop(name, url));
-  }
-
-  async untilMore(): Promise<void> {
-    const count = this.count + 64;
-    await until("users have shopped", () => this.count >= count, MINUTES);
+    super({ closesConnections: true });
+    this.#proxies = [...proxies, ...proxies];
+    for (const [name, url] of this.#proxies) {
+      // The proxy's name shows in a fault.
+      const cart = new Cart(this, `${url}/shop/do/cart#${name}`);
+      const pause = () => sleep(2 * THINKING_MS * Math.random());
+      const visit = () =>
+        cart
+          .add(orderAt(name))
+          .then(pause)
+          .then(() => cart.look())
+          .then(pause);
+      this.add(1, () => this.repeat(visit));
+    }
   }
 
   /** Two through each proxy, so that both Tomcats get some. */
   orderSlowly(): Promise<unknown> {
-    const all = [...this.#proxies, ...this.#proxies];
-    return Promise.all(
-      all.map(([name, url]) =>
-        this.#ask(name, new Browser(), `${url}/shop/do/slow`, { count: 1, isOrder: true }),
-      ),
+    const orders = this.#proxies.map(([name, url]) =>
+      new Cart(this, `${url}/shop/do/slow#${name}`).add(orderAt(name)),
     );
+    return Promise.all(orders);
   }
+}
 
-  async leave(): Promise<void> {
-    this.#isOver = true;
-    await Promise.all(this.#loops);
-  }
-
-  async #shop(name: string, url: string): Promise<void> {
-    const browser = new Browser();
-    for (let count = 0, isOrder = true; !this.#isOver; isOrder = !isOrder) {
-      const wanted = { count: count + Number(isOrder), isOrder };
-      count = (await this.#ask(name, browser, `${url}/shop/do/cart`, wanted)) ?? count;
-      await sleep(2 * THINKING_MS * Math.random());
-    }
-  }
-
-  async #ask(
-    name: string,
-    browser: Browser,
-    url: string,
-    { count, isOrder }: { count: number; isOrder: boolean },
-  ): Promise<number | undefined> {
-    const post = isOrder && {
-      method: "POST",
-      body: new URLSearchParams({ order: `${name} ${randomUUID()}` }),
-    };
-    const { status, text } = await browser
-      .get(url, { ...post, headers: { connection: "close" } })
-      .catch((error: unknown) => ({ status: 0, text: String(error) }));
-    this.count += 1;
-    if (status !== 200 || text !== String(count)) {
-      this.faults.push(`${name}: ${status} ${text.slice(0, 20)} in place of ${count}`);
-    }
-    return status === 200 ? Number(text) : undefined;
-  }
+function orderAt(proxy: string): RequestInit {
+  return { method: "POST", body: new URLSearchParams({ order: `${proxy} ${randomUUID()}` }) };
 }
 
 type Step = (machine: Machine, shoppers: Shoppers, peer: Machine) => Promise<void>;
@@ -87,7 +60,7 @@ async function underSlowOrders(
 ): Promise<void> {
   machine.write("slow");
   const slow = shoppers.orderSlowly();
-  await shoppers.untilMore();
+  await shoppers.untilMore(64);
   await Promise.all([begin(), slow, sleep(3_000).then(() => machine.remove("slow"))]);
 }
 
@@ -136,16 +109,13 @@ describe.skipIf(missing)("behind proxies without health checks", { timeout: 7 * 
       );
       const shoppers = new Shoppers(await Promise.all(proxies));
       whenOver(() => shoppers.leave());
-      await shoppers.untilMore();
+      await shoppers.untilMore(64);
       for (const [name, step] of Object.entries(STEPS)) {
-        const before = shoppers.count;
         await step(one, shoppers, two);
         await step(two, shoppers, one);
-        await shoppers.untilMore();
-        process.stderr.write(
-          `${name}: ${shoppers.faults.length} of ${shoppers.count - before} requests failed\n`,
-        );
-        expect.soft(shoppers.faults.splice(0), name).toEqual([]);
+        await shoppers.untilMore(64);
+        process.stderr.write(`${name}: `);
+        expect.soft(shoppers.takeFaults(), name).toEqual([]);
       }
       await shoppers.leave();
       const orders = machines.flatMap((each) => each.orders());

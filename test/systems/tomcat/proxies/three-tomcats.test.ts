@@ -4,7 +4,8 @@ import { request } from "node:http";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
-import { Browser, packJar, tempFolder, until, whenOver } from "../../../kit/index.js";
+import { areSplit, ItemShopper } from "../../../kit/crowd/item-shopper.js";
+import { packJar, tempFolder, until, whenOver } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { startSidecar } from "../../../kit/sidecars/sidecars.js";
 import { missingProxy, startHaproxy } from "../../../kit/sites/proxies.js";
@@ -35,48 +36,30 @@ const USERS = 12;
 /** HAProxy takes a Tomcat out after two checks. */
 const FALL_MS = 5_000;
 
-class User {
-  readonly #browser = new Browser();
-  readonly #site: string;
-  readonly #added: string[] = [];
-
+class User extends ItemShopper {
   constructor(site: string) {
-    this.#site = site;
+    super(() => `${site}/shop`);
   }
 
   /** The balancer's cookie names `tomcat` from the start. */
   static async on(site: string, tomcat: Name): Promise<User> {
     const user = new User(site);
-    user.#browser.cookies.set("shop-route", tomcat);
-    expect(await user.ask("new")).toBe(tomcat);
+    user.browser.cookies.set("shop-route", tomcat);
+    expect(await user.arrive()).toBe(tomcat);
     return user;
   }
 
   /** Resolves to the Tomcat that answered. */
-  async ask(page: string): Promise<string> {
-    const { status, headers } = await this.#browser.post(`${this.#site}/shop/${page}`);
-    expect(status, page).toBe(200);
-    return basename(dirname(headers.get("tomcat")!));
+  async arrive(): Promise<string> {
+    return basename(dirname((await this.ask("new")).headers.get("tomcat")!));
   }
 
-  add(workMs = 0): Promise<string> {
-    const item = String(this.#added.length);
-    this.#added.push(item);
-    return this.ask(`add?item=${item}&after=${workMs}`);
+  doubleClick(): Promise<boolean> {
+    return areSplit(this.add("after=150"), this.add("after=150"));
   }
 
-  /** This and `doubleLogin` resolve to whether two Tomcats answered. */
-  async doubleClick(): Promise<boolean> {
-    return new Set(await Promise.all([this.add(150), this.add(150)])).size > 1;
-  }
-
-  async doubleLogin(): Promise<boolean> {
-    return new Set(await Promise.all([this.ask("login?before=150"), this.ask("show")])).size > 1;
-  }
-
-  async lostItems(): Promise<string[]> {
-    const shown = (await this.#browser.get(`${this.#site}/shop/show`)).text.split(" ");
-    return this.#added.filter((item) => !shown.includes(item));
+  doubleLogin(): Promise<boolean> {
+    return areSplit(this.ask("login?before=150"), this.ask("show"));
   }
 }
 
@@ -84,7 +67,7 @@ const usersOn = (sites: readonly string[], tomcat: Name, count = USERS): Promise
   Promise.all(sites.flatMap((site) => Array.from({ length: count }, () => User.on(site, tomcat))));
 
 async function expectWholeCarts(users: readonly User[]): Promise<void> {
-  expect((await Promise.all(users.map((user) => user.lostItems()))).flat()).toEqual([]);
+  expect((await Promise.all(users.map((user) => user.lost()))).flat()).toEqual([]);
 }
 
 async function expectKeptTogether(users: readonly User[]): Promise<void> {
@@ -171,7 +154,7 @@ test.skipIf(missing)(
     for (const name of NAMES) await untilRouted(all, name, true);
 
     for (const site of sites) {
-      const visits = Array.from({ length: USERS }, () => new User(site).ask("new"));
+      const visits = Array.from({ length: USERS }, () => new User(site).arrive());
       expect(new Set(await Promise.all(visits)), "new visitors").toEqual(new Set(NAMES));
     }
 
