@@ -2,6 +2,7 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
+import { nextMessage } from "@session-mesh/rig";
 
 /** It ends when its parent disconnects. */
 export class Child {
@@ -17,13 +18,7 @@ export class Child {
 
   /** Its next message. Rejects if it ends first. */
   said<T>(): Promise<T> {
-    return new Promise((resolve, reject) => {
-      const ended = (): void => reject(new Error(`${this.#process.spawnargs.join(" ")} has ended`));
-      this.#process.once("exit", ended).once("message", (message) => {
-        this.#process.off("exit", ended);
-        resolve(message as T);
-      });
-    });
+    return nextMessage(this.#process);
   }
 
   ask<T>(message: object | string | number): Promise<T> {

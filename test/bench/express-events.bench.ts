@@ -21,18 +21,18 @@ const STORE_DEAD_MS = 40_000;
 /** Lets a client finish its pause between two attempts to connect. */
 const RECONNECT_MS = 5_000;
 
-const click: ExpressEvent["play"] = (_, users) => Promise.all([users.turn(), sleep(OVERLAPS_MS)]);
+const click: ExpressEvent["play"] = (_, users) => Promise.all([users.settle(), sleep(OVERLAPS_MS)]);
 
 const partition: ExpressEvent["play"] = async (site, users) => {
   await site.cut();
   await sleep(PARTITION_MS / 2);
-  await Promise.all([users.turn(), sleep(PARTITION_MS / 2)]);
+  await Promise.all([users.settle(), sleep(PARTITION_MS / 2)]);
   await site.heal();
   await sleep(RECONNECT_MS);
 };
 
 const EVENTS: readonly ExpressEvent[] = [
-  { title: "a rolling deploy", play: (site, users) => users.turn().then(() => site.deploy()) },
+  { title: "a rolling deploy", play: (site, users) => users.settle().then(() => site.deploy()) },
   { title: "two tabs add to a cart", doClicksOverlap: true, play: click },
   {
     title: "two tabs add to a cart with a stored total",
@@ -50,7 +50,7 @@ const EVENTS: readonly ExpressEvent[] = [
   {
     title: "the session store dies for 40 s",
     async play(site, users) {
-      await users.turn();
+      await users.settle();
       await site.withoutStore(() => sleep(STORE_DEAD_MS));
       await sleep(RECONNECT_MS);
     },

@@ -6,7 +6,7 @@ import { createClient } from "redis";
 import { startNodes } from "./nodes.js";
 import type { RedisServer } from "../kit/sidecars/redis.js";
 import { atMostTimes, informative, median, type Result } from "./result.js";
-import { cpuMicrosOf, interleave, sampleSession } from "./workload.js";
+import { cpuMicrosOf, flatOut, interleave, sampleSession } from "./workload.js";
 
 const IN_FLIGHT = 64;
 const ROUNDS = 5;
@@ -55,10 +55,6 @@ export async function loginBench(redis: RedisServer): Promise<Result[]> {
 /** The processor time of one login in each of these processes. */
 async function microsOf(pids: readonly number[], login: () => Promise<unknown>): Promise<number[]> {
   const before = pids.map((pid) => cpuMicrosOf([pid]));
-  let left = LOGINS_PER_ROUND;
-  const lane = async (): Promise<void> => {
-    while (left-- > 0) await login();
-  };
-  await Promise.all(Array.from({ length: IN_FLIGHT }, lane));
+  await flatOut(IN_FLIGHT, LOGINS_PER_ROUND, login);
   return pids.map((pid, i) => (cpuMicrosOf([pid]) - (before[i] ?? 0)) / LOGINS_PER_ROUND);
 }

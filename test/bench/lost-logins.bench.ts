@@ -1,6 +1,6 @@
 /** The logins that polls and double clicks undo with stock Spring Security, beside a plain server. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { freePort, TcpLink } from "@session-mesh/rig";
+import { freePort, inParallel, TcpLink } from "@session-mesh/rig";
 import { Browser } from "session-mesh/testing";
 import { type Sidecar, startSidecar } from "../kit/sidecars/sidecars.js";
 import { BOOT_4, Builder } from "../kit/sites/spring-boot/build.js";
@@ -80,15 +80,11 @@ async function startApart(links: readonly TcpLink[]): Promise<Sidecar[]> {
 }
 
 async function countLost(urls: readonly string[], row: Row, first: number, end: number) {
-  let [next, lost] = [first, 0];
-  const user = async (): Promise<void> => {
-    while (next < end) {
-      const isKept = await logIn(new Tab(urls), row, (next++ * GOLDEN_RATIO) % 1);
-      if (!isKept) lost++;
-    }
-  };
-  await Promise.all(Array.from({ length: USERS_AT_ONCE }, user));
-  return lost;
+  const phaseOf = (at: number): number => ((first + at) * GOLDEN_RATIO) % 1;
+  const kept = await inParallel(end - first, USERS_AT_ONCE, (at) =>
+    logIn(new Tab(urls), row, phaseOf(at)),
+  );
+  return kept.filter((isKept) => !isKept).length;
 }
 
 /** Returns whether the user is logged in afterwards. `phase`, from 0 to 1, places the click. */

@@ -96,10 +96,10 @@ const comparisons: Record<string, (other: string) => Promise<Result[]>> = {
   commands: (other) => commandsAgainst(scale.sessions, other),
   "memory-peak": (other) => memoryPeakBench(sized(20_000), other),
   "large-keys": largeKeysBench,
-  save: inTurn((checkout) => saveBench(scale.sessions, checkout)),
-  scrape: inTurn((checkout) => scrapeBench(scale.sessions, checkout)),
-  transfer: inTurn((checkout) => transferBench(sized(20_000), checkout)),
-  scale: inTurn((checkout) => scaleBench(scale, checkout)),
+  save: oneByOne((checkout) => saveBench(scale.sessions, checkout)),
+  scrape: oneByOne((checkout) => scrapeBench(scale.sessions, checkout)),
+  transfer: oneByOne((checkout) => transferBench(sized(20_000), checkout)),
+  scale: oneByOne((checkout) => scaleBench(scale, checkout)),
 };
 
 /** How `--sessions` relates to its default. */
@@ -111,7 +111,7 @@ function crowd(): Crowd {
   return { users: Math.ceil(scale.sessions / 10), readingMs: scale.seconds * 1_000 };
 }
 
-function inTurn(bench: (checkout: string) => Promise<Result[]>) {
+function oneByOne(bench: (checkout: string) => Promise<Result[]>) {
   return async (other: string) => [
     ...(await bench(ROOT)),
     ...(await bench(other)).map((row) => ({ ...row, name: `${row.name} (${other})` })),

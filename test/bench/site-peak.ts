@@ -79,7 +79,7 @@ export class Peaks {
 
   /** Call this first. */
   freshStart(): Promise<Result[]> {
-    return this.#inTurn(async (site) => {
+    return this.#oneByOne(async (site) => {
       await site.logIn(this.#users);
       const write = clicksOf(site, this.#users, "write");
       const cold = await flatOut(CLIENTS, 5 * this.#users, write);
@@ -90,7 +90,7 @@ export class Peaks {
 
   /** Two rounds of `count` users from `first` on, whose sessions must be at rest. */
   atRest(first: number, count: number): Promise<Result[]> {
-    return this.#inTurn(async (site) => {
+    return this.#oneByOne(async (site) => {
       const write = clicksOf(site, count, "write", first);
       return under(`capacity with ${first + count} sessions`, [
         ["each user's first click after idleness", "/s", await flatOut(CLIENTS, count, write)],
@@ -101,7 +101,7 @@ export class Peaks {
 
   /** The machine's speed drifts, so the capacity is measured directly before the peak. */
   overload(durationMs: number): Promise<Result[]> {
-    return this.#inTurn(async (site) => {
+    return this.#oneByOne(async (site) => {
       const write = clicksOf(site, this.#users, "write");
       await flatOut(CLIENTS, this.#users, write);
       const capacity = await flatOut(CLIENTS, 10 * this.#users, write);
@@ -116,21 +116,21 @@ export class Peaks {
   async largeViews(durationMs: number): Promise<Result[]> {
     const users = Math.ceil(this.#users / 5);
     let perSecond = Number.POSITIVE_INFINITY;
-    const capacities = await this.#inTurn(async (site) => {
+    const capacities = await this.#oneByOne(async (site) => {
       const view = clicksOf(site, users, "view");
       await flatOut(2, 3 * users, view);
       const capacity = await flatOut(8, 2 * users, view);
       perSecond = Math.min(perSecond, capacity * VIEW_LOAD_SHARE);
       return under(LARGE, [["capacity", "/s", capacity]]);
     });
-    const atPace = await this.#inTurn(async (site) => {
+    const atPace = await this.#oneByOne(async (site) => {
       const figures = await paced(site, clicksOf(site, users, "view"), perSecond, durationMs);
       return under(LARGE, [["pace", "/s", perSecond], ...figures]);
     });
     return [...capacities, ...atPace];
   }
 
-  async #inTurn(measure: (site: Site) => Promise<Figure[]>): Promise<Result[]> {
+  async #oneByOne(measure: (site: Site) => Promise<Figure[]>): Promise<Result[]> {
     const [site, peer] = this.#sites;
     const [ours, peers] = [await measure(site), await measure(peer)];
     return ours.map(([name, unit, value], at) => {

@@ -3,17 +3,18 @@
  *
  * A server keeps its name and, where it is free, its port over restarts, as a machine would.
  */
-import { setTimeout as sleep } from "node:timers/promises";
-import type { Balancer, Upstream } from "@session-mesh/rig";
-import { type AdminSettings, AppProcess, type Exit, startAppProcess } from "./app-process.js";
+import { type Balancer, Network, onLines, until, type Upstream } from "@session-mesh/rig";
+import { type AdminSettings, AppProcess, type Exit } from "./app-process.js";
 import { Cuts } from "./cuts.js";
-import { Diallers, MeshGate } from "./mesh-gate.js";
+import type { AppSettings } from "./ipc.js";
 import type { Sabotage } from "./sabotage.js";
 
 /** The settings of a cluster. */
 interface ClusterOptions {
   readonly nodes: number;
   readonly sabotage: Sabotage | undefined;
+  /** It has a node for each slot that there can be. */
+  readonly network: Network;
   readonly balancer: Balancer;
   readonly admin: AdminSettings;
   readonly log: (line: string) => void;
@@ -29,8 +30,6 @@ export interface Slot {
   upstream: Upstream | undefined;
   /** Its entry in the balancer of its side, once there has been a partition. */
   sideUpstream: Upstream | undefined;
-  /** The proxy through which peers reach its mesh port. */
-  gate: MeshGate | undefined;
   /** The current action, for the status table. */
   doing: string;
 }
@@ -39,14 +38,13 @@ const PORT = 8081;
 const ADMIN_PORT = 9464;
 /** Long enough for a busy machine. */
 const READY_DEADLINE_MS = 90_000;
-const READY_POLL_MS = 20;
+const APP_SERVER = new URL("app-server.js", import.meta.url);
 
 /** The app servers. */
 export class Cluster {
   readonly #slots: Slot[];
   readonly #options: ClusterOptions;
   readonly #cookieSecret: string = crypto.randomUUID();
-  readonly #diallers = new Diallers();
   /** The current network cuts. */
   readonly cuts: Cuts;
   /** Called when a process is paused or resumed. */
@@ -58,7 +56,7 @@ export class Cluster {
   constructor(options: ClusterOptions) {
     this.#options = options;
     this.#slots = Array.from({ length: options.nodes }, (_, index) => emptySlot(index));
-    this.cuts = new Cuts(this.#slots);
+    this.cuts = new Cuts(options.network, this.#slots);
   }
 
   /** The slots, oldest first. */
@@ -91,46 +89,42 @@ export class Cluster {
 
   /** Starts a process in an empty slot. Resolves when it is linked to all others and gets traffic. */
   async launch(slot: Slot): Promise<void> {
-    const { sabotage, balancer, admin, log } = this.#options;
+    const { sabotage, network, balancer, admin, log } = this.#options;
     const { name: node, port, adminPort } = slot;
+    const index = this.#slots.indexOf(slot);
     slot.doing = "starting";
-    const seeds = this.processes.map(({ meshAddress }) => meshAddress);
-    const cookieSecret = this.#cookieSecret;
-    const gate = await MeshGate.open(this.#diallers);
-    slot.gate = gate;
-    this.cuts.apply(node);
-    const options = {
-      admin,
-      adminPort,
+    const settings: AppSettings = {
       node,
       port,
-      seeds,
-      advertise: gate.address,
-      cookieSecret,
+      adminPort,
+      meshPort: network.ports[index] as number,
+      seeds: this.processes.map(({ meshAddress }) => meshAddress),
+      origins: [admin.origin],
+      isRevealing: admin.isRevealing,
       sabotage,
     };
-    const process = await startAppProcess({
-      ...options,
-      dialled: (from) => this.#diallers.note(from, node),
-      log: (line) => {
-        if (!line.startsWith("[session-mesh]")) log(`${node}: ${line}`);
-        // Every node tells of the same kills and cuts, so one node's log is enough.
-        else if (node === "app-1") log(line);
-      },
+    const child = network.fork(index, APP_SERVER, settings, {
+      env: { COOKIE_SECRET: this.#cookieSecret, ADMIN_TOKEN: admin.token, NODE_ENV: "production" },
+      stdio: ["ignore", "pipe", "pipe", "ipc"],
     });
-    gate.openTo(process.meshPort);
+    onLines(child, (line) => {
+      if (!line.startsWith("[session-mesh]")) log(`${node}: ${line}`);
+      // Every node tells of the same kills and cuts, so one node's log is enough.
+      else if (node === "app-1") log(line);
+    });
+    const process = await AppProcess.of(child, node);
     slot.process = process;
     // Wait for the links on both ends before the first request is sent.
     await this.untilLinked();
     const upstream = balancer.add(node, process.origin);
     slot.upstream = upstream;
-    await this.#until(`${node} is ready`, () => upstream.isReady);
+    await until(`${node} is ready`, () => upstream.isReady, READY_DEADLINE_MS);
     slot.doing = "";
   }
 
   /** Resolves when every node is linked to all nodes that it can reach. */
   async untilLinked(): Promise<void> {
-    await this.#until("all are linked", () => {
+    const areLinked = (): boolean => {
       const all = this.processes;
       const running = all.filter(({ isPaused }) => !isPaused);
       return running.every(({ node, status }) => {
@@ -140,7 +134,8 @@ export class Cluster {
         const linked = status?.members ?? 0;
         return linked >= fewest && linked <= reached.length;
       });
-    });
+    };
+    await until("all are linked", areLinked, READY_DEADLINE_MS);
   }
 
   /** Sends SIGTERM, and resolves when the process has exited. */
@@ -171,24 +166,14 @@ export class Cluster {
     const { process, upstream } = slot;
     if (!process || !upstream) throw new Error(`${slot.name} is not running`);
     upstream.retire();
-    process.signal(signal);
-    const exit = await process.exited;
+    const exit = await process.end(signal);
     this.#degradedByGone += process.status?.degraded ?? 0;
     this.#options.balancer.remove(upstream);
     slot.process = undefined;
-    slot.gate?.close();
-    slot.gate = undefined;
     slot.upstream = undefined;
     slot.sideUpstream = undefined;
     slot.doing = signal === "SIGKILL" ? "killed" : "";
     return exit;
-  }
-
-  async #until(what: string, condition: () => boolean): Promise<void> {
-    for (let waitedMs = 0; !condition(); waitedMs += READY_POLL_MS) {
-      if (waitedMs > READY_DEADLINE_MS) throw new Error(`timed out waiting until ${what}`);
-      await sleep(READY_POLL_MS);
-    }
   }
 }
 
@@ -196,5 +181,5 @@ function emptySlot(index: number): Slot {
   const name = `app-${index + 1}`;
   const upstreams = { upstream: undefined, sideUpstream: undefined };
   const ports = { port: PORT + index, adminPort: ADMIN_PORT + index };
-  return { name, ...ports, process: undefined, ...upstreams, gate: undefined, doing: "" };
+  return { name, ...ports, process: undefined, ...upstreams, doing: "" };
 }

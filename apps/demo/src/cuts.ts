@@ -1,75 +1,58 @@
-/** Tracks which app servers are cut off from each other, and configures their gates. */
-import type { MeshGate } from "./mesh-gate.js";
-
-/** The parts of a slot that a cut needs. */
-interface Gated {
-  readonly name: string;
-  readonly gate: MeshGate | undefined;
-}
+/** The cuts between app servers, by their names. */
+import type { Network } from "@session-mesh/rig";
 
 /** Called when a link is cut or restored. */
 type Listener = (a: string, b: string, isCut: boolean) => void;
 
 export class Cuts {
-  readonly #slots: readonly Gated[];
-  /** For each node, the nodes that it cannot reach. */
-  readonly #cutOff = new Map<string, Set<string>>();
-  readonly #listeners = new Set<Listener>();
+  readonly #network: Network;
+  readonly #slots: readonly { readonly name: string }[];
+  readonly #listeners: Listener[] = [];
 
-  /** `slots` may grow. */
-  constructor(slots: readonly Gated[]) {
+  /** `slots` are in the order of the network's nodes, and may grow. */
+  constructor(network: Network, slots: readonly { readonly name: string }[]) {
+    this.#network = network;
     this.#slots = slots;
   }
 
   isCut(a: string, b: string): boolean {
-    return this.#cutOff.get(a)?.has(b) === true;
+    return !this.#network.isWhole(this.#indexOf(a), this.#indexOf(b));
   }
 
   /** The pairs that are cut, each once. */
   get all(): readonly (readonly [string, string])[] {
-    return [...this.#cutOff].flatMap(([a, others]) =>
-      [...others].filter((b) => a < b).map((b) => [a, b] as const),
-    );
+    return this.#pairs.filter(([a, b]) => this.isCut(a, b));
   }
 
   /** Closes and blocks the links between two nodes, or allows them again. */
   set(a: string, b: string, isCut: boolean): void {
     if (a === b || this.isCut(a, b) === isCut) return;
-    for (const [name, other] of [
-      [a, b],
-      [b, a],
-    ] as const) {
-      const others = this.#cutOff.get(name) ?? new Set();
-      if (isCut) others.add(other);
-      else others.delete(other);
-      this.#cutOff.set(name, others);
-      this.apply(name);
-    }
+    const [one, other] = [this.#indexOf(a), this.#indexOf(b)];
+    if (isCut) void this.#network.cut([one], [other], { kind: "reset", isOneWay: false });
+    else void this.#network.mend(one, other);
     for (const listener of this.#listeners) listener(a, b, isCut);
   }
 
   /** Cuts the links between groups, and restores those within each group. */
   part(groups: readonly (readonly string[])[]): void {
     const sideOf = new Map(groups.flatMap((group) => group.map((name) => [name, group] as const)));
-    for (const { name: a } of this.#slots) {
-      for (const { name: b } of this.#slots) {
-        if (a < b) this.set(a, b, sideOf.get(a) !== sideOf.get(b));
-      }
-    }
+    for (const [a, b] of this.#pairs) this.set(a, b, sideOf.get(a) !== sideOf.get(b));
   }
 
   heal(): void {
-    for (const [a, b] of this.all) this.set(a, b, false);
+    this.part([]);
   }
 
-  /** Tells a gate which nodes to block. */
-  apply(name: string): void {
-    this.#slots.find((slot) => slot.name === name)?.gate?.cut(this.#cutOff.get(name) ?? new Set());
+  listen(listener: Listener): void {
+    this.#listeners.push(listener);
   }
 
-  /** Returns a function that removes the listener. */
-  listen(listener: Listener): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
+  get #pairs(): (readonly [string, string])[] {
+    const names = this.#slots.map(({ name }) => name);
+    return names.flatMap((a) => names.filter((b) => a < b).map((b) => [a, b] as const));
+  }
+
+  #indexOf(node: string): number {
+    return this.#slots.findIndex(({ name }) => name === node);
   }
 }

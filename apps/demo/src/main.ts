@@ -6,7 +6,8 @@
  * However it ends, no process is left behind.
  */
 import { killAll } from "./app-process.js";
-import { type DemoOptions, readOptions, USAGE, UsageError } from "./options.js";
+import { fromCommandLine } from "./command-line.js";
+import { readOptions, USAGE } from "./options.js";
 import { run } from "./run.js";
 
 const INTERRUPTED_CODE = 130;
@@ -22,22 +23,10 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
   process.on(signal, () => process.exit(INTERRUPTED_CODE));
 }
 
-const options = fromCommandLine();
+const options = fromCommandLine(readOptions, USAGE);
 if (options) {
   const { verdicts } = await run(options);
   const broken = verdicts.filter(({ isKept }) => !isKept);
   for (const { promise } of broken) process.stderr.write(`broken: ${promise}\n`);
   if (!options.isKept) process.exit(broken.length === 0 ? 0 : 1);
-}
-
-function fromCommandLine(): DemoOptions | undefined {
-  try {
-    const read = readOptions(process.argv.slice(2));
-    if (!read) process.stdout.write(USAGE);
-    return read;
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    process.stderr.write(`${error.message}\n\n${USAGE}`);
-    process.exit(2);
-  }
 }

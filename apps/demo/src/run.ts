@@ -1,10 +1,10 @@
 /** Runs the demo once: starts app servers, balancer and users, plays the storyline, and judges. */
 import { writeFile } from "node:fs/promises";
-import { ATTEMPTS_HEADER, Balancer, INTERRUPTED_HEADER } from "@session-mesh/rig";
+import { ATTEMPTS_HEADER, Balancer, INTERRUPTED_HEADER, Network } from "@session-mesh/rig";
 import { Auditor } from "./auditor.js";
 import { Cluster } from "./cluster.js";
 import { ControlServer } from "./control/control-server.js";
-import type { DemoOptions } from "./options.js";
+import { type DemoOptions, NODES_MAX } from "./options.js";
 import { withoutAdvice } from "./outcome/planned-problems.js";
 import { finalStage } from "./outcome/progress.js";
 import { isEnoughApart, type Verdict, verdicts } from "./outcome/promises.js";
@@ -17,7 +17,6 @@ import { SESSION_COOKIE } from "./shop.js";
 import { playStoryline, show } from "./storyline.js";
 import { liveTable } from "./table.js";
 import { live } from "./users/crowd.js";
-import type { Ended, Ledger } from "./users/ledger.js";
 import { readBack } from "./users/read-back.js";
 import type { Storefront } from "./users/storefront.js";
 
@@ -39,9 +38,7 @@ interface Outcome {
 /** Runs the demo. The app servers still run when it resolves. */
 export async function run(options: DemoOptions): Promise<Outcome> {
   const tally = new Tally();
-  const ledgers: Ledger[] = [];
-  const retired: Ended[] = [];
-  const report = (): Report => reportOf(tally, ledgers, retired);
+  const report = (): Report => reportOf(tally);
   const isEnough = (): boolean => isEnoughApart(tally, size);
   const balancer = new Balancer();
   const { nodes, sabotage } = options;
@@ -50,7 +47,9 @@ export async function run(options: DemoOptions): Promise<Outcome> {
   const admin = await controlServer.listen(options.isRevealing);
   const log = (line: string): void =>
     terminal.say(`  | ${withoutAdvice(line, controlServer.stage)}`);
-  const cluster = new Cluster({ nodes, sabotage, balancer, admin, log });
+  // One more server joins during the storyline.
+  const network = await Network.open(NODES_MAX + 1);
+  const cluster = new Cluster({ nodes, sabotage, network, balancer, admin, log });
   controlServer.show(cluster);
   const terminal = new Terminal({
     isHeadless: options.isHeadless,
@@ -75,11 +74,10 @@ export async function run(options: DemoOptions): Promise<Outcome> {
     routeOf: (userNumber) => partition.routeOf(userNumber),
     servers: () => cluster.processes.filter(({ status }) => status?.isReady),
     tally,
-    ledgers,
-    retired,
     isAudited: options.isPlayed,
     story: () => {
-      if (options.isPlayed) return playedByVisitor(new Auditor(cluster, ledgers, retired), say);
+      if (options.isPlayed)
+        return playedByVisitor(new Auditor(cluster, tally.ledgers, tally.retired), say);
       controlServer.refusal = JUDGED;
       const parts = { cluster, partition, tally, say, page: controlServer };
       return playStoryline({ ...parts, isEnoughApart: isEnough });
@@ -88,36 +86,28 @@ export async function run(options: DemoOptions): Promise<Outcome> {
 
   say("the users stop; every session on every process is compared with what the users were told");
   await show(controlServer, "Check", CHECKING);
-  await readBack({ processes: cluster.processes, ledgers, retired, tally });
+  await readBack({ processes: cluster.processes, tally });
   tally.degraded = cluster.degraded;
   terminal.stop();
   const final = report();
   const judged = verdicts(final, tally, size);
-  print(terminal, { final, judged, tally, nodes });
+  print(terminal, judged, tally, nodes);
   if (options.reportFile !== undefined) {
     await writeFile(options.reportFile, `${JSON.stringify(final, null, 2)}\n`);
   }
   controlServer.tell(finalStage(judged, options.isKept));
   if (options.isKept) controlServer.refusal = undefined;
-  if (options.isKept) printUrls(terminal, { balancer, cluster, controlServer });
+  if (options.isKept) printUrls(terminal, balancer, cluster, controlServer.url);
   else for (const open of [balancer, controlServer]) await open.close();
   partition.close();
   return { verdicts: judged };
 }
 
-function print(
-  terminal: Terminal,
-  {
-    final,
-    judged,
-    tally,
-    nodes,
-  }: { final: Report; judged: readonly Verdict[]; tally: Tally; nodes: number },
-): void {
+function print(terminal: Terminal, judged: readonly Verdict[], tally: Tally, nodes: number): void {
   terminal.print("");
   for (const line of verdictTable(judged, terminal.columnsMax)) terminal.print(line);
   terminal.print("");
-  terminal.print(timesLine(final));
+  terminal.print(timesLine(reportOf(tally)));
   const why = nodes > 2 ? "" : ": of two app servers, one is alone while the other is away";
   terminal.print(`${tally.degraded} responses had fewer acknowledgements than asked for${why}`);
   for (const example of tally.examples) terminal.print(`  ! ${example}`);
@@ -132,16 +122,14 @@ function playedByVisitor(auditor: Auditor, say: (line: string) => void): Promise
 
 function printUrls(
   terminal: Terminal,
-  {
-    balancer,
-    cluster,
-    controlServer,
-  }: { balancer: Balancer; cluster: Cluster; controlServer: ControlServer },
+  balancer: Balancer,
+  cluster: Cluster,
+  pageUrl: string,
 ): void {
   terminal.print("");
   terminal.print(`The shop stays open at ${balancer.url} (through the balancer); directly:`);
   for (const { node, origin } of cluster.processes) terminal.print(`  ${node}  ${origin}`);
   terminal.print("Watch them, cut, kill, pause and deploy:");
-  terminal.print(`  ${controlServer.url}`);
+  terminal.print(`  ${pageUrl}`);
   terminal.print("Ctrl-C ends it.");
 }

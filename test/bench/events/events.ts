@@ -25,7 +25,7 @@ const STORE_DEAD_MS = 40_000;
 /** Lets a client finish its pause between two attempts to connect. */
 const RECONNECT_MS = 5_000;
 
-const deploy: SiteEvent["play"] = (operator, users) => users.turn().then(() => operator.deploy());
+const deploy: SiteEvent["play"] = (operator, users) => users.settle().then(() => operator.deploy());
 
 const OVERLAP: SiteEvent = {
   title: "a deploy while clicks overlap",
@@ -41,21 +41,21 @@ export const EVENTS: readonly SiteEvent[] = [
     doClicksOverlap: true,
     withoutCommand: OVERLAP,
     async play(operator, users) {
-      await users.turn();
+      await users.settle();
       await operator.drainAndDeploy();
     },
   },
   {
     title: "a deploy that adds a method to a session class",
     async play(operator, users) {
-      await users.turn();
+      await users.settle();
       await operator.deploy(operator.site.webapps.v2);
     },
   },
   {
     title: "a WAR that cannot start",
     async play(operator, users) {
-      await users.turn();
+      await users.settle();
       await operator.deployBroken();
     },
   },
@@ -63,7 +63,7 @@ export const EVENTS: readonly SiteEvent[] = [
     title: "a killed Tomcat",
     async play({ site }, users) {
       const place = site.places[0]!;
-      await users.turn();
+      await users.settle();
       await place.tomcat.daemon?.stop();
       await site.haproxy.untilDown(place.machine);
       await sleep(FAILOVER_MS);
@@ -75,7 +75,7 @@ export const EVENTS: readonly SiteEvent[] = [
     spoilsSite: true,
     async play({ site }, users) {
       const { machine, apache, tomcat, sidecar } = site.places[0]!;
-      await users.turn();
+      await users.settle();
       // The cable goes first, so that the kernel tells nobody of the closed connections.
       await site.machines.unplug(machine);
       await Promise.all([apache.stop(), tomcat.daemon?.stop(), sidecar?.daemon?.stop()]);
@@ -87,7 +87,7 @@ export const EVENTS: readonly SiteEvent[] = [
     title: "the session store dies for 40 s",
     needsStore: true,
     async play(operator, users) {
-      await users.turn();
+      await users.settle();
       await operator.withoutStore(() => sleep(STORE_DEAD_MS));
       await sleep(RECONNECT_MS);
     },
@@ -98,7 +98,7 @@ export const EVENTS: readonly SiteEvent[] = [
       const { site } = operator;
       await site.machines.cut();
       await sleep(PARTITION_MS / 2);
-      await Promise.all([users.turn(), sleep(PARTITION_MS / 2)]);
+      await Promise.all([users.settle(), sleep(PARTITION_MS / 2)]);
       await site.machines.heal();
       await site.untilMet();
       await operator.deploy();
@@ -107,7 +107,7 @@ export const EVENTS: readonly SiteEvent[] = [
   {
     title: "an orderly restart of all machines",
     async play(operator, users) {
-      await users.turn();
+      await users.settle();
       await users.stop();
       await operator.shutDown();
       await operator.startAll();
@@ -116,7 +116,7 @@ export const EVENTS: readonly SiteEvent[] = [
   {
     title: "a power failure, as `kill -9` of all servers",
     async play(operator, users) {
-      await users.turn();
+      await users.settle();
       await Promise.all([users.stop(), operator.killAll()]);
       await operator.startAll();
     },
@@ -126,7 +126,7 @@ export const EVENTS: readonly SiteEvent[] = [
     spoilsSite: true,
     async play(operator, users) {
       const { v1, v2 } = operator.site.webapps;
-      await users.turn();
+      await users.settle();
       await operator.deployInParallel(operator.war === v1 ? v2 : v1);
     },
   },

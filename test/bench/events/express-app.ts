@@ -1,6 +1,5 @@
 /** One server of `ExpressSite`: `express-app SETTINGS`. Both stores get the same routes. */
 import { createServer } from "node:http";
-import net from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { RedisStore } from "connect-redis-11";
 import express, { type Request, type Router } from "express";
@@ -12,8 +11,6 @@ import { createLmdbStorage } from "session-mesh/lmdb";
 
 export interface Settings {
   readonly webPort: number;
-  /** By a peer's port, the port of the proxy that leads there and can be cut. */
-  readonly detours: Readonly<Record<number, number>>;
   readonly store:
     | { readonly redisPort: number }
     | { readonly port: number; readonly seeds: string[]; readonly dataDir: string };
@@ -54,13 +51,13 @@ function shop({ hasTotal = false, clearsCookie = false } = {}): Router {
   return routes;
 }
 
-const { webPort, detours, store } = JSON.parse(process.argv[2] ?? "") as Settings;
+const { webPort, store } = JSON.parse(process.argv[2] ?? "") as Settings;
 const app = express().set("env", "test");
 const server = createServer({ keepAliveTimeout: 0 }, app);
 process.on("disconnect", () => process.exit(1));
 
 if ("redisPort" in store) {
-  const client = createClient({ url: `redis://127.0.0.1:${detours[store.redisPort]}` });
+  const client = createClient({ url: `redis://127.0.0.1:${store.redisPort}` });
   // Without a listener, a lost connection would end the process.
   await client.on("error", () => {}).connect();
   let isLeaving = false;
@@ -75,9 +72,7 @@ if ("redisPort" in store) {
   const options = { secret, resave: false, saveUninitialized: false };
   app.use(session({ store: new RedisStore({ client }), ...options }));
 } else {
-  const { connect } = net;
-  net.connect = ((to: net.TcpNetConnectOpts) =>
-    connect({ ...to, port: detours[to.port] ?? to.port })) as typeof connect;
+  process.send?.("joining");
   const { port, seeds, dataDir } = store;
   const storage = createLmdbStorage({ dataDir });
   const mesh = await createMesh({ listen: { port }, seeds, secret, storage });

@@ -1,14 +1,13 @@
 /** Three Express servers behind the demo's balancer, which has no sticky sessions. */
 import type { ChildProcess } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
   Balancer,
+  freePort,
+  freePorts,
   Network,
   nextMessage,
-  PortBlock,
-  startChild,
+  scratchDirectory,
   stopChild,
   until,
 } from "@session-mesh/rig";
@@ -26,27 +25,27 @@ const PERSISTENCE = ["--appendonly", "yes", "--save", "3600 1 300 100 60 10000"]
 
 export class ExpressSite {
   readonly store: Store;
-  readonly #block: PortBlock;
-  readonly #storePorts: readonly number[];
   readonly #webPorts: readonly number[];
   readonly #network: Network;
   readonly #balancer = new Balancer();
-  readonly #folder = mkdtempSync(join(tmpdir(), "session-mesh-bench-"));
+  readonly #folder = scratchDirectory();
   readonly #apps: ChildProcess[] = [];
   #redis: RedisServer | undefined;
 
-  private constructor(store: Store, block: PortBlock) {
+  private constructor(store: Store, network: Network, webPorts: readonly number[]) {
     this.store = store;
-    this.#block = block;
-    this.#storePorts = [...SERVERS, REDIS].map(() => block.next());
-    this.#webPorts = SERVERS.map(() => block.next());
-    this.#network = new Network(this.#storePorts, block);
+    this.#network = network;
+    this.#webPorts = webPorts;
     for (const port of this.#webPorts) this.#balancer.add(String(port), `http://127.0.0.1:${port}`);
   }
 
   static async create(store: Store): Promise<ExpressSite> {
-    const site = new ExpressSite(store, await PortBlock.take());
-    await site.#balancer.listen(site.#block.next());
+    const site = new ExpressSite(
+      store,
+      await Network.open(REDIS + 1),
+      await freePorts(SERVERS.length),
+    );
+    await site.#balancer.listen(await freePort());
     return site;
   }
 
@@ -86,27 +85,24 @@ export class ExpressSite {
     this.#balancer.close();
     await Promise.all([this.#killRedis(), ...SERVERS.map((server) => this.#stop(server))]);
     await this.#network.close();
-    this.#block.release();
-    rmSync(this.#folder, { recursive: true, force: true });
+    this.#folder.remove();
   }
 
   async #start(server: number): Promise<void> {
     const settings: Settings = {
       webPort: this.#webPorts[server]!,
-      detours: this.#network.detoursOf(server),
       store:
         this.store === "redis"
-          ? { redisPort: this.#storePorts[REDIS]! }
+          ? { redisPort: this.#network.ports[REDIS]! }
           : {
-              port: this.#storePorts[server]!,
-              seeds: SERVERS.map((each) => `127.0.0.1:${this.#storePorts[each]}`),
-              dataDir: join(this.#folder, `server-${server}`),
+              port: this.#network.ports[server]!,
+              seeds: SERVERS.map((each) => `127.0.0.1:${this.#network.ports[each]}`),
+              dataDir: join(this.#folder.path, `server-${server}`),
             },
     };
     const program = new URL("express-app.ts", import.meta.url);
-    const app = startChild(program, settings, { execArgv: ["--import", "tsx"] });
+    const app = this.#network.fork(server, program, settings, { execArgv: ["--import", "tsx"] });
     this.#apps[server] = app;
-    await this.#network.setListening(server, true);
     await nextMessage(app);
     await until("the server is ready", () => this.#balancer.upstreams[server]!.isReady);
   }
@@ -114,12 +110,11 @@ export class ExpressSite {
   async #stop(server: number, signal?: NodeJS.Signals): Promise<void> {
     const app = this.#apps[server];
     if (app) await stopChild(app, signal);
-    await this.#network.setListening(server, false);
   }
 
   async #startRedis(): Promise<void> {
-    const port = String(this.#storePorts[REDIS]);
-    this.#redis = await startRedis("--port", port, "--dir", this.#folder, ...PERSISTENCE);
+    const port = String(this.#network.ports[REDIS]);
+    this.#redis = await startRedis("--port", port, "--dir", this.#folder.path, ...PERSISTENCE);
     await this.#network.setListening(REDIS, true);
   }
 

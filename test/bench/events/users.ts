@@ -40,7 +40,7 @@ interface Page {
   readonly total?: number;
 }
 
-/** All add items until `turn`. Then a reader only views pages, and a leaver logs out first. */
+/** All add items until `settle`. Then a reader only views pages, and a leaver logs out first. */
 const ROLES = ["shopper", "reader", "leaver"] as const;
 
 const THINK_MS = 1_000;
@@ -121,14 +121,10 @@ class User {
 
   /** Resolves to undefined if the request has failed. */
   async #ask(path: string, form?: Form): Promise<Received | undefined> {
-    const sent = form ? ({ method: "POST", form } as const) : ({ method: "GET" } as const);
-    const cookie = this.#browser.cookieHeader;
     this.counts.requests += 1;
     const sentAtMs = performance.now();
-    const answer = await send(this.url + path, { ...sent, cookie, timeoutMs: PATIENCE_MS }).catch(
-      () => undefined,
-    );
-    this.#browser.keep(answer?.headers["set-cookie"] ?? []);
+    const sent = { form, jar: this.#browser, timeoutMs: PATIENCE_MS };
+    const answer = await send(this.url + path, sent).catch(() => undefined);
     if (answer && !isError(answer)) {
       if (performance.now() - sentAtMs < OUTAGE_MS) this.onPage();
       return answer;
@@ -157,7 +153,7 @@ export class Users {
   readonly #habits: Habits;
   #loops: Promise<void>[] = [];
   #areClicking = false;
-  #hasTurned = false;
+  #haveSettled = false;
   #lastPageAtMs = 0;
 
   constructor(url: string, count: number, habits: Habits = {}) {
@@ -185,8 +181,8 @@ export class Users {
   }
 
   /** Readers and leavers make their last change. Resolves when they have had the time for it. */
-  async turn(): Promise<void> {
-    this.#hasTurned = true;
+  async settle(): Promise<void> {
+    this.#haveSettled = true;
     await sleep(THINK_MS);
   }
 
@@ -222,7 +218,7 @@ export class Users {
         await user.view();
         continue;
       }
-      if (role === "shopper" || !this.#hasTurned) await user.add();
+      if (role === "shopper" || !this.#haveSettled) await user.add();
       else if (role === "leaver" && doLogoutsOverlap) {
         await Promise.all([user.add(slowPage), sleep(SECOND_CLICK_MS).then(() => user.logOut())]);
       } else if (role === "leaver") await user.logOut();

@@ -1,27 +1,21 @@
 // A shop as people write it: a login, a cart, a logout. Started with its options as JSON; tells the
 // parent process when it listens. `project` is the checkout whose build runs; by default this one.
 import { createRequire } from "node:module";
-import net from "node:net";
 import { pathToFileURL } from "node:url";
 import { addRaceRoutes } from "./race-routes.js";
 
 process.on("disconnect", () => process.exit(1));
 
 const options = JSON.parse(process.argv[2] ?? "{}");
-const { project, place, detours = {}, dataDir, idleMs, readinessDelayMs } = options;
+const { project, place, dataDir, idleMs, readinessDelayMs } = options;
 const { isStore, isRolling, freshReads = true, claimedAcks, hidesStale } = options;
 const { resolve } = createRequire(`${project}/test/`);
 const load = (name) => import(pathToFileURL(resolve(name)).href);
 const { default: express } = await load("express");
 const { createMesh, drainOnSignal, readiness } = await load("session-mesh");
 
-// Stands for the network: a connection to another node's port takes the way that the test can cut.
-const { connect } = net;
-net.connect = (to, ...rest) => connect({ ...to, port: detours[to.port] ?? to.port }, ...rest);
-
 const storage = dataDir && (await load("session-mesh/lmdb")).createLmdbStorage({ dataDir });
-// `createMesh` waits for a first link, so the test must open the ways to this node before.
-if (options.reportsJoining) process.send("joining");
+process.send("joining");
 const mesh = await createMesh({ ...options.mesh, idleMs, ...(storage && { storage }) });
 const pendingWrites = new Set();
 mesh.on("event", (event) => {

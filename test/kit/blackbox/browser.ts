@@ -1,5 +1,5 @@
 /** A browser that keeps cookies as browsers do, and asks any server that it is led to. */
-import { type IncomingHttpHeaders, request } from "node:http";
+import { type Received, send, type Sent } from "@session-mesh/rig";
 import { Browser as CookieJar } from "session-mesh/testing";
 
 /** What a server answered. */
@@ -50,17 +50,13 @@ export class Browser {
 
   /** Rejects if no whole answer came: the server may have done what it was asked, or not. */
   async ask(place: Place, path: string, form?: object): Promise<Reply> {
-    const { status, headers, body } = await ask(place, path, {
-      cookie: this.#jar.cookieHeader,
-      form,
-    });
-    this.#keep(headers["set-cookie"] ?? []);
-    const page = status === 200 ? (JSON.parse(body) as Page) : { id: "", items: [] };
+    const { status, headers, text } = await ask(place, path, { jar: this.#jar, json: form });
+    this.#noteAttributes(headers["set-cookie"] ?? []);
+    const page = status === 200 ? (JSON.parse(text) as Page) : { id: "", items: [] };
     return { status, isStale: headers["session-mesh-stale"] === "1", page };
   }
 
-  #keep(lines: readonly string[]): void {
-    this.#jar.keep(lines);
+  #noteAttributes(lines: readonly string[]): void {
     const own = lines.findLast((line) =>
       SESSION_COOKIES.some((name) => line.startsWith(`${name}=`)),
     );
@@ -68,37 +64,9 @@ export class Browser {
   }
 }
 
-interface Answer {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
-  readonly body: string;
-}
-
 /** One request on a connection of its own. */
-export function ask(
-  place: Place,
-  path: string,
-  { cookie, form }: { cookie?: string; form?: object | undefined } = {},
-): Promise<Answer> {
-  const body = form && JSON.stringify(form);
-  const headers = {
-    ...(cookie && { cookie }),
-    ...(body && { "content-type": "application/json", "content-length": Buffer.byteLength(body) }),
-  };
-  const method = form ? "POST" : "GET";
-  return new Promise((resolve, reject) => {
-    const signal = AbortSignal.timeout(PATIENCE_MS);
-    const options = { ...place, path, method, headers, agent: false, signal };
-    const asked = request(options, (response) => {
-      const chunks: Buffer[] = [];
-      response.on("data", (chunk: Buffer) => chunks.push(chunk));
-      response.on("error", reject);
-      response.on("end", () => {
-        const { statusCode: status = 0, headers } = response;
-        resolve({ status, headers, body: Buffer.concat(chunks).toString() });
-      });
-    });
-    asked.on("error", reject);
-    asked.end(body);
-  });
+export function ask(place: Place, path: string, sent: Sent = {}): Promise<Received> {
+  const origin = "port" in place ? `http://${place.host}:${place.port}` : "http://localhost";
+  const connection = { ...place, agent: false };
+  return send(origin + path, { ...sent, connection, timeoutMs: PATIENCE_MS });
 }

@@ -3,13 +3,19 @@
  * first node as its only seed.
  */
 import type { ChildProcess } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { ChildNode, type CutKind, Network, PortBlock, startChild, until } from "@session-mesh/rig";
+import {
+  ChildNode,
+  type CutKind,
+  freePorts,
+  Network,
+  nextMessage,
+  onLines,
+  scratchDirectory,
+  until,
+} from "@session-mesh/rig";
 import { ask } from "./browser.js";
 import type { Server } from "./crowd.js";
 import type { Judge } from "./judge.js";
@@ -96,26 +102,21 @@ export class Cluster {
   /** Is told of every fault, once the cluster has started. */
   judge: Judge | undefined;
   listener: ClusterListener | undefined;
-  readonly #ports: PortBlock;
   readonly #webPorts: readonly number[];
-  readonly #meshPorts: readonly number[];
   readonly #servers = new Map<number, AppServer>();
-  readonly #directory = mkdtempSync(join(tmpdir(), "session-mesh-blackbox-"));
+  readonly #directory = scratchDirectory();
   readonly #bornAtMs = Date.now();
   #isClosed = false;
 
-  private constructor(options: ClusterOptions, ports: PortBlock) {
-    const each = Array.from({ length: options.nodes });
+  private constructor(options: ClusterOptions, network: Network, webPorts: readonly number[]) {
     this.options = options;
-    this.#ports = ports;
-    this.#meshPorts = each.map(() => ports.next());
-    this.#webPorts = each.map(() => ports.next());
-    this.network = new Network(this.#meshPorts, ports);
+    this.network = network;
+    this.#webPorts = webPorts;
   }
 
   /** Prepares a cluster of which nothing runs yet. */
   static async create(options: ClusterOptions): Promise<Cluster> {
-    return new Cluster(options, await PortBlock.take());
+    return new Cluster(options, await Network.open(options.nodes), await freePorts(options.nodes));
   }
 
   /** The processes that run, those that leave among them. */
@@ -124,7 +125,7 @@ export class Cluster {
   }
 
   get nodes(): number[] {
-    return [...this.#meshPorts.keys()];
+    return [...this.network.ports.keys()];
   }
 
   serverOf(node: number): AppServer | undefined {
@@ -171,42 +172,31 @@ export class Cluster {
 
   /** Starts a process; resolves when it accepts requests, ready or not, or has ended. */
   async start(node: number): Promise<AppServer> {
-    const { idleMs, isStore = false, isRolling = false, project = THIS_PROJECT } = this.options;
-    const { hasStorage = false, freshReads, claimedAcks, hidesStale, mesh } = this.options;
+    const { project = THIS_PROJECT, hasStorage, mesh } = this.options;
+    const { ports } = this.network;
     const place = { host: "127.0.0.1", port: this.#webPorts[node] as number };
-    const child = this.#fork({
+    const settings = {
+      isStore: false,
+      isRolling: false,
+      ...this.options,
       project,
       place,
-      idleMs,
-      freshReads,
-      claimedAcks,
-      hidesStale,
-      reportsJoining: true,
-      isStore,
-      isRolling,
       readinessDelayMs: READINESS_DELAY_MS,
-      mesh: {
-        ...mesh,
-        listen: { port: this.#meshPorts[node] },
-        seeds: [`127.0.0.1:${this.#meshPorts[0]}`],
-      },
-      detours: this.network.detoursOf(node),
-      dataDir: hasStorage ? join(this.#directory, `node-${node + 1}`) : undefined,
+      mesh: { ...mesh, listen: { port: ports[node] }, seeds: [`127.0.0.1:${ports[0]}`] },
+      dataDir: hasStorage ? join(this.#directory.path, `node-${node + 1}`) : undefined,
+    };
+    const child = this.network.fork(node, APP, settings, {
+      stdio: ["ignore", "pipe", "pipe", "ipc"],
     });
     const server = new AppServer(child, node, place);
     this.#servers.set(node, server);
     this.happens(`${server.name} starts`);
-    this.#hear(server, child);
+    onLines(child, (line) => this.say(`  ${server.name}: ${line}`));
     const ended = server.exitCode().then((code) => this.#ended(server, code));
-    child.on("message", (message) => {
-      if (message === "joining") void this.network.setListening(node, true);
-      server.isListening = message === "listening";
-    });
-    while (!server.isListening) {
-      await Promise.race([once(child, "message"), ended]);
-      if (server.isKilled) return server;
-      if (server.isEnded) throw new Error(`${server.name} ended before it listened`);
-    }
+    server.isListening =
+      (await Promise.race([nextMessage(child), ended]).catch(() => ended)) === "listening";
+    if (server.isKilled) return server;
+    if (!server.isListening) throw new Error(`${server.name} ended before it listened`);
     this.judge?.machine(server.name, "started");
     void this.#probe(server);
     return server;
@@ -252,21 +242,7 @@ export class Cluster {
     this.#isClosed = true;
     await Promise.all(this.servers.map((server) => server.kill()));
     await this.network.close();
-    this.#ports.release();
-    rmSync(this.#directory, { recursive: true, force: true });
-  }
-
-  #fork(options: object): ChildProcess {
-    return startChild(APP, options, { stdio: ["ignore", "pipe", "pipe", "ipc"] });
-  }
-
-  #hear(server: AppServer, child: ChildProcess): void {
-    for (const stream of [child.stdout, child.stderr]) {
-      stream?.on("data", (text: Buffer) => {
-        for (const line of text.toString().trimEnd().split("\n"))
-          this.say(`  ${server.name}: ${line}`);
-      });
-    }
+    this.#directory.remove();
   }
 
   async #probe(server: AppServer): Promise<void> {
@@ -276,7 +252,7 @@ export class Cluster {
       const answer = await ask(server.place, "/readyz").catch(() => undefined);
       if (server.isEnded) return;
       server.isReady = answer?.status === 200;
-      const why = server.isReady ? "" : `: ${reasonsIn(answer?.body)}`;
+      const why = server.isReady ? "" : `: ${reasonsIn(answer?.text)}`;
       const saying = `${server.name} is ${server.isReady ? "" : "not "}ready`;
       if (saying !== said) this.say(saying + why);
       said = saying;
@@ -290,7 +266,6 @@ export class Cluster {
     server.isReady = false;
     this.#servers.delete(server.node);
     if (this.#isClosed) return;
-    void this.network.setListening(server.node, false);
     const isOrderly = server.leavingSinceMs !== undefined && code !== null;
     const how = code === null ? "" : ` with exit code ${code}`;
     this.happens(`${server.name} ended${how}`, { isOrderly });

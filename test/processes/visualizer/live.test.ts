@@ -6,23 +6,20 @@ import type { ChildProcess } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import manifest from "session-mesh/package.json" with { type: "json" };
+import type { Listening } from "../../../apps/demo/src/ipc.js";
 import type { Fact } from "../../../apps/visualizer/src/model/fact.js";
 import { live } from "../../../apps/visualizer/src/sources/live.js";
 import { liveAddress } from "../../../apps/visualizer/src/sources/live-address.js";
-import { Browser, Program, runNode, until, whenOver } from "../../kit/index.js";
+import { Browser, nextMessage, startChild, stopChild, until, whenOver } from "../../kit/index.js";
 import { retryIfBusy } from "../../kit/runner/retry.js";
 
 const APP_SERVER = fileURLToPath(new URL("../../../apps/demo/dist/app-server.js", import.meta.url));
 const TOKEN = "the-token-of-every-admin-in-this-test";
 
-/** Where an app server says that it listens. */
-interface Places {
-  readonly port: number;
-  readonly meshAddress: string;
-  readonly adminUrl: string;
-}
+const ENV = { ADMIN_TOKEN: TOKEN, COOKIE_SECRET: "a secret of this test" };
+const SETTINGS = { port: 0, meshPort: 0, adminPort: 0, seeds: [], origins: [], isRevealing: false };
 
-interface AppServer extends Places {
+interface AppServer extends Listening {
   readonly process: ChildProcess;
   readonly node: string;
   readonly origin: string;
@@ -30,27 +27,20 @@ interface AppServer extends Places {
 
 async function startAppServer(
   node: string,
-  seeds: readonly string[] = [],
-  more: readonly string[] = [],
+  seeds: string[],
+  isRevealing = false,
 ): Promise<AppServer> {
-  const args = ["--node", node, "--port", "0", "--admin-port", "0", ...more];
-  const program = runNode([APP_SERVER, ...args, ...seeds.flatMap((seed) => ["--seed", seed])], {
-    env: { ...process.env, ADMIN_TOKEN: TOKEN, COOKIE_SECRET: "a secret of this test" },
-    stdio: ["ignore", "pipe", "pipe", "ipc"],
-  });
-  let listening: Places | undefined;
-  program.child.on("message", (message: Places & { readonly type: string }) => {
-    if (message.type === "listening") listening = message;
-  });
-  const places = await program.until(`${node} listens`, () => listening);
-  return { ...places, process: program.child, node, origin: `http://127.0.0.1:${places.port}` };
+  const child = startChild(APP_SERVER, { ...SETTINGS, node, seeds, isRevealing }, { env: ENV });
+  whenOver(() => stopChild(child));
+  const places = await nextMessage<Listening>(child);
+  return { ...places, process: child, node, origin: `http://127.0.0.1:${places.port}` };
 }
 
-async function startThree(more: readonly string[] = []): Promise<AppServer[]> {
+async function startThree(isRevealing = false): Promise<AppServer[]> {
   const servers: AppServer[] = [];
   for (const node of ["a", "b", "c"]) {
     const seeds = servers.map(({ meshAddress }) => meshAddress);
-    servers.push(await startAppServer(node, seeds, more));
+    servers.push(await startAppServer(node, seeds, isRevealing));
   }
   return servers;
 }
@@ -134,7 +124,7 @@ test("P12: the live view shows fingerprints converging, but no ids or values", a
 });
 
 test("the live view shows a session's values on every node when `reveal` is set", async () => {
-  const [a] = await startThree(["--reveal"]);
+  const [a] = await startThree(true);
   const { facts, source } = watch(a!);
   await until("all three are followed", () => startedIn(facts).length === 3);
   await shop(a!.origin);
@@ -157,12 +147,7 @@ test("the live view shows a session's values on every node when `reveal` is set"
 });
 
 test("an app server exits if its supervisor is gone before it has started", async () => {
-  const args = [APP_SERVER, "--node", "a", "--port", "0", "--admin-port", "0"];
-  const { child } = new Program(process.execPath, args, {
-    env: { ...process.env, ADMIN_TOKEN: TOKEN, COOKIE_SECRET: "a secret of this test" },
-    stdio: ["ignore", "pipe", "pipe", "ipc"],
-  });
-  // `stop` waits for the event "close", which Node does not emit after `disconnect`.
+  const child = startChild(APP_SERVER, { ...SETTINGS, node: "a" }, { env: ENV });
   whenOver(() => child.kill("SIGKILL"));
   child.disconnect();
   expect(await until("it exits", () => child.exitCode)).toBe(1);

@@ -29,10 +29,10 @@ test("each user who is logged out, loses a change or is logged in again counts o
   const shop = await startShop();
   const users = new Users(shop.url, 3);
   await users.arrive();
-  const turned = users.turn();
+  const settled = users.settle();
   users.start();
   await until("the leaver has logged out", () => !shop.carts.has("user-2"));
-  await Promise.all([turned, users.leave()]);
+  await Promise.all([settled, users.leave()]);
   expect(users.counts).toMatchObject({ failed: 0, loggedOut: 0, lost: 0, undone: 0 });
 
   shop.carts.delete("user-0");

@@ -35,6 +35,7 @@ const ENTRIES = new Set([
   "apps/visualizer/src/main.tsx",
   "apps/demo/src/tomcat/main.ts",
   "packages/rig/src/processes/reaper-process.ts",
+  "packages/rig/src/network/detours.ts",
 ]);
 
 const isPublic = (path: string): boolean => ENTRIES.has(path);

@@ -35,7 +35,7 @@ describe.skipIf(whyNot)(whyNot ? `left out: ${whyNot}` : "the benchmark's events
           throw new Error("on purpose");
         },
       };
-      const calm: SiteEvent = { title: "calm", play: (_, users) => users.turn() };
+      const calm: SiteEvent = { title: "calm", play: (_, users) => users.settle() };
       const played = await playEvents("standard", [broken, calm], USERS);
       expect(played).toEqual({ calm: expect.objectContaining(NO_ANOMALIES) });
     },

@@ -118,7 +118,7 @@ export class MachineNode extends ChildNode implements Server {
 
   /** All that it holds, as the simulator's comparison looks at a replica. */
   async snapshot(): Promise<ComparedNode & { readonly sessions: readonly SessionId[] }> {
-    const { status, sessions } = JSON.parse((await ask(this.place, "/snapshot")).body) as Snapshot;
+    const { status, sessions } = JSON.parse((await ask(this.place, "/snapshot")).text) as Snapshot;
     const read = (session: string): unknown => sessions[session] ?? { status: "absent" };
     const replica = { status: () => status, read } as ComparedReplica;
     const ids = Object.keys(sessions) as SessionId[];

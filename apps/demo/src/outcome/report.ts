@@ -1,5 +1,4 @@
 /** The JSON report of a run. Scripts depend on its field names. */
-import type { Ended, Ledger } from "../users/ledger.js";
 import type { Durations, Tally } from "./tally.js";
 
 /** The report as it is written to `--report FILE`. */
@@ -24,13 +23,9 @@ export interface Report {
 }
 
 /** Sums up what was counted so far. */
-export function reportOf(
-  tally: Tally,
-  ledgers: readonly Ledger[],
-  retired: readonly Ended[],
-): Report {
+export function reportOf(tally: Tally): Report {
   const { requests, failedRequests, interrupted, sessions, acknowledgedWrites, logouts } = tally;
-  const { staleReads, staleDeclared, deploys, kills, partitions, joins } = tally;
+  const { staleReads, staleDeclared, deploys, kills, partitions, joins, ledgers, retired } = tally;
   return {
     requests,
     failedRequests,

@@ -1,4 +1,5 @@
-/** The counters of a run. Users keep their own ledgers. */
+/** The counters of a run, and the ledgers of its sessions. */
+import type { Ended, Ledger } from "../users/ledger.js";
 
 /** Collects durations in milliseconds, for percentiles. */
 export class Durations {
@@ -57,6 +58,9 @@ export class Tally {
   readonly requestMs: Durations = new Durations();
   /** From the acknowledgement of a write until a read on every process has shown it. */
   readonly convergenceMs: Durations = new Durations();
+  readonly ledgers: Ledger[] = [];
+  /** The ids that a login has replaced (M13). */
+  readonly retired: Ended[] = [];
   readonly #examples: string[] = [];
 
   /** The first few failures, as examples. */

@@ -11,15 +11,18 @@ import { mkdtemp, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { missingPackages, Reaper } from "@session-mesh/rig";
-import { UsageError } from "../options.js";
+import { fromCommandLine } from "../command-line.js";
 import { comparisonTable } from "./comparison-table.js";
 import { readOptions, type TomcatDemoOptions, USAGE } from "./options.js";
 import { type Outcome, run } from "./run.js";
 
 const INTERRUPTED_CODE = 130;
 
-const options = fromCommandLine();
-if (options) process.exit(await runAll(options));
+const options = fromCommandLine(readOptions, USAGE);
+if (options) {
+  refuseWithout(missingPackages());
+  process.exit(await runAll(options));
+}
 
 async function runAll(asked: TomcatDemoOptions): Promise<number> {
   const outcomes: Outcome[] = [];
@@ -56,19 +59,6 @@ async function writeReport(file: string, outcomes: readonly Outcome[]): Promise<
       ? only?.report
       : Object.fromEntries(outcomes.map(({ manager, report }) => [manager, report]));
   await writeFile(file, `${JSON.stringify(content, null, 2)}\n`);
-}
-
-function fromCommandLine(): TomcatDemoOptions | undefined {
-  try {
-    const read = readOptions(process.argv.slice(2));
-    if (!read) process.stdout.write(USAGE);
-    else refuseWithout(missingPackages());
-    return read;
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    process.stderr.write(`${error.message}\n\n${USAGE}`);
-    process.exit(2);
-  }
 }
 
 function refuseWithout(packages: readonly string[]): void {

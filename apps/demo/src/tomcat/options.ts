@@ -1,10 +1,10 @@
 /** Parses and validates the command line. */
 import { parseArgs } from "node:util";
 import { type ManagerName, MANAGERS } from "@session-mesh/rig/site";
-import { UsageError, wholeNumber } from "../options.js";
+import { LOAD_FLAGS, type LoadOptions, loadOptionsOf } from "../command-line.js";
 
 /** The options of one run. */
-export interface TomcatDemoOptions {
+export interface TomcatDemoOptions extends LoadOptions {
   /** The session managers to run, one after the other. */
   readonly managers: readonly ManagerName[];
   /** The shop's new version has the classes of the old one. */
@@ -13,13 +13,6 @@ export interface TomcatDemoOptions {
   readonly hasCartObject: boolean;
   /** The balancer keeps each session on one machine, also during the cut. */
   readonly isSticky: boolean;
-  readonly users: number;
-  /** The minimum duration of the traffic. It goes on until the storyline ends. */
-  readonly seconds: number;
-  /** The file for the JSON report. */
-  readonly reportFile: string | undefined;
-  /** Print plain lines, without the live table. */
-  readonly isHeadless: boolean;
 }
 
 /** The usage text, for `--help` and invalid options. */
@@ -35,49 +28,31 @@ export const USAGE: string = `npm run demo:tomcat -- [options]
 `;
 
 const USERS_MAX = 500;
-const SECONDS_MAX = 86_400;
 
-/** Reads the command line. Undefined when only help was asked for; throws {@link UsageError}. */
-export function readOptions(args: readonly string[]): TomcatDemoOptions | undefined {
-  const values = parse(args);
+/** Reads the command line. Undefined when only help was asked for; throws if it is invalid. */
+export function readOptions(): TomcatDemoOptions | undefined {
+  const { values } = parseArgs({
+    options: {
+      ...LOAD_FLAGS,
+      manager: { type: "string", default: "mesh" },
+      "same-classes": { type: "boolean" },
+      "cart-object": { type: "boolean" },
+      sticky: { type: "boolean" },
+    },
+  });
   if (values.help === true) return undefined;
   return {
     managers: managersOf(values.manager),
     hasSameClasses: values["same-classes"] === true,
     hasCartObject: values["cart-object"] === true,
     isSticky: values.sticky === true,
-    users: wholeNumber("users", values.users, { min: 1, max: USERS_MAX }),
-    seconds: wholeNumber("seconds", values.seconds, { min: 1, max: SECONDS_MAX }),
-    reportFile: values.report,
-    isHeadless: values.headless === true || !process.stdout.isTTY,
+    ...loadOptionsOf(values, USERS_MAX),
   };
-}
-
-// oxlint-disable-next-line typescript/explicit-function-return-type -- reason: parseArgs infers it
-function parse(args: readonly string[]) {
-  try {
-    return parseArgs({
-      args: [...args],
-      options: {
-        manager: { type: "string", default: "mesh" },
-        "same-classes": { type: "boolean" },
-        "cart-object": { type: "boolean" },
-        sticky: { type: "boolean" },
-        users: { type: "string", default: "12" },
-        seconds: { type: "string", default: "30" },
-        report: { type: "string" },
-        headless: { type: "boolean" },
-        help: { type: "boolean", short: "h" },
-      },
-    }).values;
-  } catch (error) {
-    throw new UsageError(error instanceof Error ? error.message : String(error));
-  }
 }
 
 function managersOf(name: string): readonly ManagerName[] {
   if (name === "all") return MANAGERS;
   const found = MANAGERS.find((manager) => manager === name);
   if (found) return [found];
-  throw new UsageError(`--manager must be one of ${MANAGERS.join(", ")}, all, not ${name}`);
+  throw new Error(`--manager must be one of ${MANAGERS.join(", ")}, all, not ${name}`);
 }

@@ -11,7 +11,6 @@ import { Tally } from "../outcome/tally.js";
 import { Terminal } from "../outcome/terminal.js";
 import { summaryLine, timesLine, verdictTable } from "../outcome/verdict-table.js";
 import { live } from "../users/crowd.js";
-import type { Ended, Ledger } from "../users/ledger.js";
 import { readBack } from "../users/read-back.js";
 import type { Compared } from "./comparison-table.js";
 import type { TomcatDemoOptions } from "./options.js";
@@ -30,9 +29,7 @@ export async function run(
   { reaper, folder }: { reaper: Reaper; folder: string },
 ): Promise<Outcome> {
   const tally = new Tally();
-  const ledgers: Ledger[] = [];
-  const retired: Ended[] = [];
-  const report = (): Report => reportOf(tally, ledgers, retired);
+  const report = (): Report => reportOf(tally);
   const line = (): string => summaryLine(report());
   const size = { ...options, hasJoins: false };
   const { isHeadless } = options;
@@ -60,8 +57,6 @@ export async function run(
     routeOf: (userNumber) => routes.routeOf(userNumber),
     servers: () => site.servers(),
     tally,
-    ledgers,
-    retired,
     story: () =>
       playStoryline({
         site,
@@ -72,7 +67,7 @@ export async function run(
       }),
   });
   say("the users stop; every session on both Tomcats is compared with what the users were told");
-  await readBack({ processes: site.servers(), ledgers, retired, tally });
+  await readBack({ processes: site.servers(), tally });
   terminal.stop();
   const memoryMb = site.memoryMb();
   const final = report();

@@ -2,7 +2,7 @@
  * A user's browser: a cookie jar, and requests through the balancer that are counted.
  */
 import { type Received, send, SERVER_HEADER } from "@session-mesh/rig";
-import { CookieJar } from "tough-cookie";
+import { Browser as CookieJar } from "session-mesh/testing";
 import type { Tally } from "../outcome/tally.js";
 import type { Storefront } from "./storefront.js";
 
@@ -31,10 +31,6 @@ interface Access {
   readonly origin?: string;
 }
 
-/** Long enough for a busy machine. */
-const TIMEOUT_MS = 60_000;
-/** Cookies are the same for all ports of a host. */
-const JAR_URL = "http://127.0.0.1/";
 /** The header of a stale response. */
 const STALE_HEADER = "session-mesh-stale";
 const FAILED: Answer = {
@@ -52,7 +48,7 @@ export class Browser {
   readonly #origin: () => string;
   readonly #tally: Tally;
   readonly #storefront: Storefront;
-  readonly #jar = new CookieJar();
+  readonly #jar = new CookieJar({ clock: Date });
 
   constructor(
     origin: () => string,
@@ -63,15 +59,11 @@ export class Browser {
     this.#storefront = storefront;
   }
 
-  /** The Cookie header that the next request carries. */
-  get cookie(): string {
-    return this.#jar.getCookieStringSync(JAR_URL);
-  }
-
   /** The session cookie alone, without the version cookies. */
   get sessionCookie(): string {
-    const cookies = this.#jar.getCookiesSync(JAR_URL);
-    return cookies.find(({ key }) => key === this.#storefront.sessionCookie)?.cookieString() ?? "";
+    const name = this.#storefront.sessionCookie;
+    const value = this.#jar.cookies.get(name);
+    return value === undefined ? "" : `${name}=${value}`;
   }
 
   get(path: string, asking: Access = {}): Promise<Answer> {
@@ -99,13 +91,7 @@ export class Browser {
     const startedAtMs = performance.now();
     this.#tally.requests += 1;
     try {
-      const received = await send(new URL(path, origin).href, {
-        method,
-        cookie: cookie ?? this.cookie,
-        ...(form && { form }),
-        timeoutMs: TIMEOUT_MS,
-      });
-      if (cookie === undefined) this.#keep(received);
+      const received = await send(new URL(path, origin).href, { form, cookie, jar: this.#jar });
       const answer = answerOf(received, {
         isInterrupted: this.#storefront.isInterrupted(received, startedAtMs),
         attempts: this.#storefront.attemptsOf(received),
@@ -120,12 +106,6 @@ export class Browser {
       }
       this.#tally.fail(`${method} ${path}: ${String(error)}`);
       return FAILED;
-    }
-  }
-
-  #keep({ headers }: Received): void {
-    for (const header of headers["set-cookie"] ?? []) {
-      this.#jar.setCookieSync(header, JAR_URL);
     }
   }
 

@@ -2,7 +2,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isEnoughDone, type Size } from "../outcome/promises.js";
 import type { Tally } from "../outcome/tally.js";
-import type { Ended, Ledger } from "./ledger.js";
 import { probe } from "./prober.js";
 import type { Route, Server, Storefront } from "./storefront.js";
 import { User } from "./user.js";
@@ -15,9 +14,6 @@ interface CrowdOptions {
   /** The servers that can be reached directly now. */
   readonly servers: () => readonly Server[];
   readonly tally: Tally;
-  readonly ledgers: Ledger[];
-  /** Sessions that ended without a logout. */
-  readonly retired: Ended[];
   /** An audit decides what is lost, not the users. */
   readonly isAudited?: boolean;
   /** Plays the storyline. */
@@ -30,24 +26,13 @@ const ENOUGH_POLL_MS = 100;
 
 /** Runs until the duration and the storyline are over. Rejects if the storyline fails. */
 export async function live(options: CrowdOptions): Promise<void> {
-  const {
-    size,
-    storefront,
-    routeOf,
-    servers,
-    tally,
-    ledgers,
-    retired,
-    isAudited = false,
-  } = options;
+  const { size, storefront, routeOf, servers, tally, isAudited = false } = options;
   let hasEnded = false;
   const isOver = (): boolean => hasEnded;
-  const book = (ledger: Ledger): void => void ledgers.push(ledger);
-  const retire = (ended: Ended): void => void retired.push(ended);
   const lives = Array.from({ length: size.users }, (_, index) => {
     const name = `user-${index + 1}`;
     const route = routeOf(index);
-    return new User({ name, route, storefront, tally, book, retire, isOver, isAudited }).live();
+    return new User({ name, route, storefront, tally, isOver, isAudited }).live();
   });
   const { wasCutSince } = routeOf(0);
   const probing = probe({ servers, storefront, wasCutSince, tally, isOver });

@@ -6,8 +6,9 @@
  * who run in the same process.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { send } from "@session-mesh/rig";
 import type { Tally } from "../outcome/tally.js";
-import { peek, post } from "./direct.js";
+import { peek } from "./direct.js";
 import type { Server, Storefront } from "./storefront.js";
 
 const PROBE_INTERVAL_MS = 100;
@@ -38,7 +39,7 @@ export async function probe(options: ProberOptions): Promise<void> {
       cookie ??= await logIn(writer, storefront);
       const others = ready.filter((server) => server !== writer);
       const note = String(round);
-      const { status } = await post(`${writer.origin}/note`, cookie, { note });
+      const { status } = await send(`${writer.origin}/note`, { cookie, form: { note } });
       if (status !== 204) continue;
       const convergenceMs = await visibleAfterMs(others, cookie, note);
       if (!wasCutSince(startedAtMs)) tally.convergenceMs.add(convergenceMs);
@@ -49,8 +50,9 @@ export async function probe(options: ProberOptions): Promise<void> {
 }
 
 async function logIn({ origin }: Server, { sessionCookie }: Storefront): Promise<string> {
-  const { cookies } = await post(`${origin}/login`, "", { user: "prober" });
-  return cookies.find((cookie) => cookie.startsWith(`${sessionCookie}=`)) ?? "";
+  const { headers } = await send(`${origin}/login`, { form: { user: "prober" } });
+  const line = headers["set-cookie"]?.find((each) => each.startsWith(`${sessionCookie}=`));
+  return line?.split(";", 1)[0] ?? "";
 }
 
 async function visibleAfterMs(

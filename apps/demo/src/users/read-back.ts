@@ -3,6 +3,7 @@
  * ledger.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { inParallel } from "@session-mesh/rig";
 import { peek } from "./direct.js";
 import { type Ended, isWhole, type Ledger } from "./ledger.js";
 import type { Tally } from "../outcome/tally.js";
@@ -12,9 +13,6 @@ import type { Server } from "./storefront.js";
 /** The processes and sessions to compare. */
 interface ReadBackOptions {
   readonly processes: readonly Server[];
-  readonly ledgers: readonly Ledger[];
-  /** Sessions that ended without a logout. */
-  readonly retired: readonly Ended[];
   readonly tally: Tally;
 }
 
@@ -30,7 +28,7 @@ const AT_ONCE = 24;
 
 /** Reads all sessions, and records the results in the ledgers and the tally. */
 export async function readBack(options: ReadBackOptions): Promise<void> {
-  const { ledgers, retired } = options;
+  const { ledgers, retired } = options.tally;
   const deadlineAtMs = performance.now() + SETTLE_DEADLINE_MS;
   const settling = { ...options, deadlineAtMs };
   const living = ledgers.filter(({ state }) => state === "open" || state === "lost");
@@ -103,9 +101,5 @@ export async function eachOf<T>(
   items: readonly T[],
   work: (item: T) => Promise<void>,
 ): Promise<void> {
-  const queue = [...items];
-  const worker = async (): Promise<void> => {
-    for (let item = queue.pop(); item !== undefined; item = queue.pop()) await work(item);
-  };
-  await Promise.all(Array.from({ length: AT_ONCE }, worker));
+  await inParallel(items.length, AT_ONCE, (index) => work(items[index] as T));
 }

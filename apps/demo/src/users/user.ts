@@ -1,7 +1,7 @@
 /** A simulated user: logs in, shops in two tabs, checks the cart, logs out, and starts again. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Answer, Browser } from "./browser.js";
-import { type Difference, type Ended, isWhole, Ledger, type Mark } from "./ledger.js";
+import { type Difference, isWhole, Ledger, type Mark } from "./ledger.js";
 import type { Route, Storefront } from "./storefront.js";
 import type { Shown } from "./shown.js";
 import type { Tally } from "../outcome/tally.js";
@@ -12,10 +12,6 @@ interface UserOptions {
   readonly storefront: Storefront;
   readonly route: Route;
   readonly tally: Tally;
-  /** Collects the ledger of every session. */
-  readonly book: (ledger: Ledger) => void;
-  /** Collects the ids that a login has replaced (M13). */
-  readonly retire: (ended: Ended) => void;
   /** An audit decides what is lost, not the users. */
   readonly isAudited: boolean;
   readonly isOver: () => boolean;
@@ -61,7 +57,7 @@ export class User {
 
   /** Browses anonymously first, so that the login has an id to replace. */
   async #logIn(browser: Browser): Promise<Ledger | undefined> {
-    const { name, tally, book, retire } = this.#options;
+    const { name, tally } = this.#options;
     const look = await browser.get("/account");
     if (!browser.expect(look, [200], "a look around")) return undefined;
     const before = browser.sessionCookie;
@@ -69,9 +65,9 @@ export class User {
     if (!browser.expect(answer, [303], "a login")) return undefined;
     tally.sessions += 1;
     tally.acknowledgedWrites += 1;
-    if (before !== "") retire({ user: name, cookie: before, isResurrected: false });
+    if (before !== "") tally.retired.push({ user: name, cookie: before, isResurrected: false });
     const ledger = new Ledger(name, browser.sessionCookie);
-    book(ledger);
+    tally.ledgers.push(ledger);
     await this.#view(browser, ledger, answer.location);
     return ledger;
   }

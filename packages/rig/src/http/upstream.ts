@@ -72,7 +72,7 @@ export class Upstream {
   async #ask(): Promise<boolean> {
     try {
       const url = `${this.origin}/readyz`;
-      return (await send(url, { method: "GET", timeoutMs: POLL_TIMEOUT_MS })).status === 200;
+      return (await send(url, { timeoutMs: POLL_TIMEOUT_MS })).status === 200;
     } catch {
       return false;
     }

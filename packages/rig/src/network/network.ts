@@ -4,11 +4,19 @@
  *
  *   node 1 ──dials node 2──▶ way 1→2 ──▶ node 2's port
  */
-import type { PortBlock } from "./port-block.js";
+import type { ChildProcess, ForkOptions } from "node:child_process";
+import { startChild } from "../processes/children.js";
+import { freePort, freePorts } from "./ports.js";
 import { TcpLink } from "./tcp-link.js";
 
-/** `stall`: nothing arrives and nobody is told. `refuse`: connections break, and new ones are refused. */
-export type CutKind = "stall" | "refuse";
+/**
+ * `stall`: nothing arrives and nobody is told. `refuse`: connections break, and new ones are refused.
+ * `reset`: connections break, and so do new ones, once they are accepted.
+ */
+export type CutKind = "stall" | "refuse" | "reset";
+
+/** The compiled module, also if a test has loaded this file from the sources. */
+const DETOURS = new URL("../../dist/network/detours.js", import.meta.url).href;
 
 /** The connections that one node opens to another. */
 interface Way {
@@ -19,20 +27,33 @@ interface Way {
 
 /** The ways between nodes, which are numbered from 0. */
 export class Network {
+  /** Where each node listens for the others. */
+  readonly ports: readonly number[];
   readonly #ways: readonly Way[];
   readonly #cuts = new Map<string, CutKind>();
   readonly #listening = new Set<number>();
   #applied: Promise<void> = Promise.resolve();
+  #isClosed = false;
 
-  /** Prepares the ways between nodes whose mesh ports these are. */
-  constructor(ports: readonly number[], own: PortBlock) {
-    const pairs = [...ports.keys()].flatMap((dialler) =>
-      [...ports.keys()].filter((node) => node !== dialler).map((dialled) => ({ dialler, dialled })),
-    );
-    this.#ways = pairs.map(({ dialler, dialled }) => {
-      const link = Object.assign(new TcpLink(), { port: own.next(), portBehind: ports[dialled] });
-      return { dialler, dialled, link };
-    });
+  private constructor(ports: readonly number[], ways: readonly Way[]) {
+    this.ports = ports;
+    this.#ways = ways;
+  }
+
+  /** Reserves the ports of `count` nodes, and of the ways between them. */
+  static async open(count: number): Promise<Network> {
+    const ports = await freePorts(count);
+    const ways: Way[] = [];
+    for (const dialler of ports.keys()) {
+      for (const dialled of [...ports.keys()].filter((node) => node !== dialler)) {
+        ways.push({
+          dialler,
+          dialled,
+          link: Object.assign(new TcpLink(), { port: await freePort() }),
+        });
+      }
+    }
+    return new Network(ports, ways);
   }
 
   get isCut(): boolean {
@@ -54,10 +75,25 @@ export class Network {
     return !this.#cuts.has(`${one}→${other}`) && !this.#cuts.has(`${other}→${one}`);
   }
 
-  /** By the port that `node` means to dial: the port that it must dial instead. */
-  detoursOf(node: number): Record<number, number> {
+  /**
+   * Starts a Node program as `node`, like `startChild`. The ways to it are open from its message
+   * "joining" until its end. It sends that before `createMesh`, which waits for a first link.
+   */
+  fork(
+    node: number,
+    program: string | URL,
+    settings: unknown,
+    options: ForkOptions = {},
+  ): ChildProcess {
     const own = this.#ways.filter(({ dialler }) => dialler === node);
-    return Object.fromEntries(own.map(({ link }) => [link.portBehind, link.port]));
+    const detours = own.map(({ dialled, link }) => [this.ports[dialled], link.port]);
+    const child = startChild(program, settings, {
+      ...options,
+      execArgv: [...(options.execArgv ?? []), "--import", DETOURS],
+      env: { ...options.env, RIG_DETOURS: JSON.stringify(Object.fromEntries(detours)) },
+    });
+    child.on("message", (message) => message === "joining" && void this.setListening(node, true));
+    return child.once("exit", () => void this.setListening(node, false));
   }
 
   /** Cuts what one side sends to the other and, unless `isOneWay`, what comes back. */
@@ -72,6 +108,12 @@ export class Network {
         if (!isOneWay) this.#cuts.set(`${to}→${from}`, kind);
       }
     }
+    await this.#apply();
+  }
+
+  /** Ends the cut between two nodes. */
+  async mend(one: number, other: number): Promise<void> {
+    for (const way of [`${one}→${other}`, `${other}→${one}`]) this.#cuts.delete(way);
     await this.#apply();
   }
 
@@ -92,6 +134,7 @@ export class Network {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
     await this.#applied;
     for (const { link } of this.#ways) link.close();
   }
@@ -99,7 +142,7 @@ export class Network {
   /** Changes are queued, because opening a port is asynchronous. */
   #apply(): Promise<void> {
     this.#applied = this.#applied.then(async () => {
-      await Promise.all(this.#ways.map((way) => this.#applyTo(way)));
+      if (!this.#isClosed) await Promise.all(this.#ways.map((way) => this.#applyTo(way)));
     });
     return this.#applied;
   }
@@ -109,7 +152,10 @@ export class Network {
       there: this.#cuts.get(`${dialler}→${dialled}`),
       back: this.#cuts.get(`${dialled}→${dialler}`),
     };
-    const stalled = (["there", "back"] as const).filter((direction) => cuts[direction]);
+    const isReset = Object.values(cuts).includes("reset");
+    link.portBehind = isReset ? undefined : this.ports[dialled];
+    if (isReset) link.reset();
+    const stalled = (["there", "back"] as const).filter((direction) => cuts[direction] && !isReset);
     link.stall(stalled);
     // A stalled link also hides that no process listens behind it.
     const accepts = stalled.length > 0 || this.#listening.has(dialled);

@@ -5,7 +5,6 @@
 import { once } from "node:events";
 import { createServer, type Server } from "node:net";
 
-/** Enough for five nodes: two each, and one for each way between them. */
 const BLOCK_LENGTH = 32;
 const FIRST_PORT = 12_000;
 const BLOCK_COUNT = 600;

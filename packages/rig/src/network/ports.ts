@@ -24,6 +24,10 @@ export async function freePort(): Promise<number> {
   }
 }
 
+export function freePorts(count: number): Promise<number[]> {
+  return Promise.all(Array.from({ length: count }, freePort));
+}
+
 /** The port of an origin or of a node's address. */
 export function portOf(url: string): number {
   return Number(new URL(url).port);

@@ -33,6 +33,18 @@ function keepOutputOf({ stdout, stderr }: ChildProcess): void {
   }
 }
 
+/** Passes on each line that a child prints. */
+export function onLines({ stdout, stderr }: ChildProcess, log: (line: string) => void): void {
+  for (const stream of [stdout, stderr]) {
+    stream?.on("data", (chunk) =>
+      String(chunk)
+        .trimEnd()
+        .split("\n")
+        .forEach((line) => log(line)),
+    );
+  }
+}
+
 /** Returns the end of what children have printed since the last call. */
 export function takeChildOutput(): string {
   const taken = output;
@@ -40,7 +52,7 @@ export function takeChildOutput(): string {
   return taken;
 }
 
-/** The next message of a child. Rejects if the child ends first. */
+/** The next message of a child, other than the "joining" of a `Network`. Rejects if it ends first. */
 export function nextMessage<Message>(child: ChildProcess): Promise<Message> {
   return new Promise((resolve, reject) => {
     const onClose = (code: number | null, signal: string | null): void => {
@@ -48,10 +60,12 @@ export function nextMessage<Message>(child: ChildProcess): Promise<Message> {
         new Error(`${child.spawnargs.join(" ")} ended with ${code ?? signal} and no message.`),
       );
     };
-    child.once("close", onClose).once("message", (message) => {
-      child.off("close", onClose);
+    const onMessage = (message: unknown): void => {
+      if (message === "joining") return;
+      child.off("close", onClose).off("message", onMessage);
       resolve(message as Message);
-    });
+    };
+    child.once("close", onClose).on("message", onMessage);
   });
 }
 

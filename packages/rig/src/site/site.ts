@@ -164,8 +164,9 @@ export class Site {
   }
 
   async #answers(place: Place): Promise<boolean> {
-    const asked = { method: "GET", timeoutMs: 5_000 } as const;
-    const answer = await send(`${this.urlOf(place)}/readyz`, asked).catch(() => undefined);
+    const answer = await send(`${this.urlOf(place)}/readyz`, { timeoutMs: 5_000 }).catch(
+      () => undefined,
+    );
     return answer?.status === 200;
   }
 }
