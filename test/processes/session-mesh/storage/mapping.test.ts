@@ -42,6 +42,19 @@ const CLOSING_READER = `
   process.stdin.resume();
 `;
 
+/**
+ * A process that opens a store reads the number of its last transaction, and then writes it to the
+ * lock file. This program does what happens if a commit comes in between.
+ */
+const OVERTAKEN_READER = `
+  const fs = require("node:fs");
+  const [lock, number, numberAt] = [fs.openSync(process.argv[1] + "-lock", "r+"), Buffer.alloc(8), 8];
+  fs.readSync(lock, number, 0, 8, numberAt);
+  number.writeBigUInt64LE(number.readBigUInt64LE() - 1n);
+  fs.writeSync(lock, number, 0, 8, numberAt);
+  console.log("opened");
+`;
+
 // Only Linux lists a process's mappings in a file.
 describe.runIf(process.platform === "linux")("the store", () => {
   test("keeps no page resident that a node has read at its start", async () => {
@@ -91,6 +104,26 @@ describe.runIf(process.platform === "linux")("the store", () => {
 
     await open.write(batchOf(300, 3));
     expect(Array.from(open.records(), ({ bytes }) => bytes[0])).toEqual(Array(300).fill(3));
+  });
+
+  test("P10: keeps a write that was committed while doctor was opening it", async () => {
+    const { dataDir, open } = await loaded(false);
+    await open.write(batchOf(3, 1));
+    await runNode(["-e", OVERTAKEN_READER, storeIn(dataDir)]).untilPrinted(/opened/);
+    await open.write(batchOf(1, 2));
+    expect(Array.from(open.records(), ({ bytes }) => bytes[0])).toEqual([2, 1, 1]);
+  });
+
+  test("P10: refuses writes after such a commit until the node has loaded its records", async () => {
+    const dataDir = tempFolder();
+    const open = await createLmdbStorage({ dataDir }).open();
+    whenOver(() => open.close());
+    await open.write(batchOf(3, 1));
+    await runNode(["-e", OVERTAKEN_READER, storeIn(dataDir)]).untilPrinted(/opened/);
+    await expect(open.write(batchOf(1, 2))).rejects.toThrow(/another process opened it/);
+    open.journal?.loaded();
+    await open.write(batchOf(1, 2));
+    expect(Array.from(open.records(), ({ bytes }) => bytes[0])).toEqual([2, 1, 1]);
   });
 
   test.each([
