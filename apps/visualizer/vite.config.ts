@@ -92,7 +92,7 @@ export default defineConfig({
   plugins: [
     canary && defect(canary),
     guide("guides/MONITORING", "Monitoring"),
-    guide("guides/TOMCAT-APPLICATION", "Preparing an application"),
+    guide("guides/TOMCAT-APPLICATION", "Check your application"),
     guide("reference/PROMISES", "What session-mesh guarantees"),
     guide("internals/CONVERGENCE", "Why replicas converge"),
   ],

@@ -76,6 +76,8 @@ export class Operator {
     sidecar?.start();
     await this.store?.start();
     await this.untilWell();
+    // A check of the application's page does not show whether the sidecar has started.
+    await this.site.untilMet();
   }
 
   /** In the order of systemd's units. */
@@ -95,6 +97,7 @@ export class Operator {
   async startAll(): Promise<void> {
     await this.store?.start();
     await this.site.startAll();
+    if (this.#hasDeployCommand) await this.site.untilMet();
   }
 
   async untilWell(): Promise<void> {

@@ -13,8 +13,8 @@ import { type Counts, Users } from "./users.js";
 /** By the titles of the events. */
 export type Played = Record<string, Counts>;
 
-/** Twice what the longest event takes, in which Apache twice avoids a Tomcat for a minute. */
-const EVENT_DEADLINE_MS = 300_000;
+/** Three times what the longest event takes. */
+const EVENT_DEADLINE_MS = 180_000;
 
 /** Undefined if this machine can run the demo's site in network namespaces. */
 export async function whyNoSite(): Promise<string | undefined> {
