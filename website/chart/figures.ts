@@ -121,12 +121,11 @@ const MEMORY = /[\d,]+ MiB/;
 /** Returns the README with the current figures. */
 export function withFigures(readme = readFileSync(README, "utf8")): string {
   const memory = (column: string) => cell(SIZING, "Sizing", "10,000 of 4 KB, 150", column);
-  const [caption = ""] =
-    /(?<=^\*Measured in ).*(?=\.\*$)/m.exec(sectionOf(BENCHMARKS, TOMCAT_EVENTS.heading)) ?? [];
+  const withCheck = cell(BENCHMARKS, TOMCAT_EVENTS.heading, "the session store dies", "with our");
   return filledIn(readme, [
     tableOf(TOMCAT_EVENTS),
     tableOf(EXPRESS_EVENTS),
-    ["users noticed in", /.*?(?=\. )/, caption],
+    ["a dead sidecar causes", /[^.]+/, withCheck],
     ["on two cores serve", /\d+ to \d+/, capacityRange()],
     ["#sizing) needs", MEMORY, memory("sidecar")],
     ["where Redis takes", MEMORY, memory("Redis")],

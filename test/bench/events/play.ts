@@ -39,8 +39,9 @@ export async function playEvents(
   try {
     const webapps = await buildWebapps(join(folder, "webapps"), "new-method");
     const played: Played = {};
+    const hasCommand = column === "mesh" || column === "checked";
     for (const event of events.filter((each) => applies(each, column))) {
-      const same = column !== "mesh" && event.withoutCommand && played[event.withoutCommand.title];
+      const same = !hasCommand && event.withoutCommand && played[event.withoutCommand.title];
       if (same) {
         played[event.title] = same;
         continue;
@@ -72,7 +73,9 @@ async function openSite(column: Column, webapps: Webapps, parent: string, reaper
   const store = openStore ? await openStore(options) : undefined;
   await store?.start();
   const site = await Site.open({
-    manager: store?.manager ?? (column as Exclude<Column, "redis">),
+    manager:
+      store?.manager ??
+      (column === "checked" ? "mesh" : (column as Exclude<Column, "redis" | "checked">)),
     machines,
     webapps,
     hasSameClasses: false,
