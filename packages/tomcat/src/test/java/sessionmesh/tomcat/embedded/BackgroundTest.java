@@ -13,8 +13,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.servlet.http.HttpSession;
-import javax.servlet.http.HttpSessionEvent;
-import javax.servlet.http.HttpSessionListener;
 import org.apache.catalina.Session;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -175,14 +173,8 @@ class BackgroundTest {
     Logs logs = new Logs();
     Server two = site.prepare(manager -> {});
     List<ClassLoader> loaders = new ArrayList<>();
-    two.add("")
-        .addApplicationLifecycleListener(
-            new HttpSessionListener() {
-              @Override
-              public void sessionCreated(HttpSessionEvent event) {
-                loaders.add(Thread.currentThread().getContextClassLoader());
-              }
-            });
+    Server.onCreated(
+        two.add(""), session -> loaders.add(Thread.currentThread().getContextClassLoader()));
     Watcher watcher = new Watcher(two.start());
     Server one = site.start();
     one.set(user, "cart", "tea");

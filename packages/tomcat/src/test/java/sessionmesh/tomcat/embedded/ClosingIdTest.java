@@ -12,8 +12,6 @@ import javax.servlet.AsyncContext;
 import javax.servlet.ServletException;
 import javax.servlet.http.HttpServletRequest;
 import javax.servlet.http.HttpSession;
-import javax.servlet.http.HttpSessionEvent;
-import javax.servlet.http.HttpSessionListener;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -376,14 +374,7 @@ class ClosingIdTest {
   @Test
   void standInIsSetUpByTheListenersAndLeavesNoTrace() throws Exception {
     start(manager -> manager.setUserAttribute("user"));
-    one.context("")
-        .addApplicationLifecycleListener(
-            new HttpSessionListener() {
-              @Override
-              public void sessionCreated(HttpSessionEvent event) {
-                event.getSession().setAttribute("user", "guest");
-              }
-            });
+    Server.onCreated(one.context(""), session -> session.setAttribute("user", "guest"));
     String id = old.id();
     overlap("read", "set remove rotate");
     Server.Code planting =

@@ -17,8 +17,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import javax.servlet.http.HttpSession;
 import javax.servlet.http.HttpSessionBindingEvent;
 import javax.servlet.http.HttpSessionBindingListener;
-import javax.servlet.http.HttpSessionEvent;
-import javax.servlet.http.HttpSessionListener;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -153,20 +151,16 @@ class LocalValuesTest {
     site.start().set(user, "cart", "tea");
     Server two = site.prepare(manager -> {});
     Set<String> names = new TreeSet<>();
-    two.add("")
-        .addApplicationLifecycleListener(
-            new HttpSessionListener() {
-              @Override
-              public void sessionCreated(HttpSessionEvent event) {
-                HttpSession session = event.getSession();
-                session.removeAttribute("cart");
-                session.setAttribute("own", new Local("a"));
-                session.setAttribute("seat", new Shared("b"));
-                session.setMaxInactiveInterval(77);
-                names.addAll(Collections.list(session.getAttributeNames()));
-                session.invalidate();
-              }
-            });
+    Server.onCreated(
+        two.add(""),
+        session -> {
+          session.removeAttribute("cart");
+          session.setAttribute("own", new Local("a"));
+          session.setAttribute("seat", new Shared("b"));
+          session.setMaxInactiveInterval(77);
+          names.addAll(Collections.list(session.getAttributeNames()));
+          session.invalidate();
+        });
     new Watcher(two.start());
     assertEquals(
         List.of("tea", "Local[name=a]", "null"),

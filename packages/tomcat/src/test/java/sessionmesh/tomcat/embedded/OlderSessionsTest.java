@@ -13,8 +13,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import javax.servlet.http.HttpSession;
 import javax.servlet.http.HttpSessionBindingListener;
-import javax.servlet.http.HttpSessionEvent;
-import javax.servlet.http.HttpSessionListener;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import sessionmesh.kit.Browser;
@@ -97,14 +95,7 @@ class OlderSessionsTest {
     one.set(user, "cart", "tea");
     Server two = site.prepare(manager -> {});
     List<Object> carts = new CopyOnWriteArrayList<>();
-    two.add("")
-        .addApplicationLifecycleListener(
-            new HttpSessionListener() {
-              @Override
-              public void sessionDestroyed(HttpSessionEvent event) {
-                carts.add(event.getSession().getAttribute("cart"));
-              }
-            });
+    Server.onDestroyed(two.add(""), session -> carts.add(session.getAttribute("cart")));
     Watcher watcher = new Watcher(preloaded(two.start()));
     watcher.round();
     one.serve(user, (request, response) -> request.changeSessionId());
@@ -144,15 +135,8 @@ class OlderSessionsTest {
   @Test
   void slowListenersMakeTheOtherTomcatWait() throws Exception {
     Server serving = site.prepare(manager -> {});
-    serving
-        .add("")
-        .addApplicationLifecycleListener(
-            new HttpSessionListener() {
-              @Override
-              public void sessionDestroyed(HttpSessionEvent event) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
-              }
-            });
+    Server.onDestroyed(
+        serving.add(""), session -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500)));
     serving.start();
     List<Browser> users = Stream.generate(Browser::new).limit(20).toList();
     for (Browser each : users) serving.set(each, "cart", "tea");

@@ -157,19 +157,17 @@ public final class Server {
 
   /** A stop removes the servlets and listeners, so each start adds them. */
   private void setUp(StandardContext context) {
-    context.addApplicationLifecycleListener(
-        new HttpSessionListener() {
-          @Override
-          public void sessionCreated(HttpSessionEvent event) {
-            begun.incrementAndGet();
-            live.add(event.getSession().getId());
-          }
-
-          @Override
-          public void sessionDestroyed(HttpSessionEvent event) {
-            ended.add(event.getSession().getId());
-            live.remove(event.getSession().getId());
-          }
+    onCreated(
+        context,
+        session -> {
+          begun.incrementAndGet();
+          live.add(session.getId());
+        });
+    onDestroyed(
+        context,
+        session -> {
+          ended.add(session.getId());
+          live.remove(session.getId());
         });
     HttpSessionIdListener renaming =
         (event, oldId) -> live.replaceAll(id -> id.equals(oldId) ? event.getSession().getId() : id);
@@ -184,6 +182,28 @@ public final class Server {
     constraint.addCollection(pages);
     constraint.addAuthRole("user");
     context.addConstraint(constraint);
+  }
+
+  /** Gives an application a listener for the sessions that begin. */
+  static void onCreated(StandardContext context, Consumer<HttpSession> action) {
+    context.addApplicationLifecycleListener(
+        new HttpSessionListener() {
+          @Override
+          public void sessionCreated(HttpSessionEvent event) {
+            action.accept(event.getSession());
+          }
+        });
+  }
+
+  /** The same for the sessions that end. */
+  static void onDestroyed(StandardContext context, Consumer<HttpSession> action) {
+    context.addApplicationLifecycleListener(
+        new HttpSessionListener() {
+          @Override
+          public void sessionDestroyed(HttpSessionEvent event) {
+            action.accept(event.getSession());
+          }
+        });
   }
 
   public StandardContext add(String name) {
