@@ -6,7 +6,7 @@ import { Marked } from "marked";
 import { gfmHeadingId } from "marked-gfm-heading-id";
 import { defineConfig, type Plugin } from "vite";
 import { CANARIES } from "../../test/simulation/canaries/list.js";
-import { type Canary, patched } from "../../test/simulation/canaries/patch.js";
+import { type Canary, filesOf, patched } from "../../test/simulation/canaries/patch.js";
 import { descriptions } from "../../test/simulation/checker-descriptions.js";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
@@ -19,7 +19,7 @@ if (wanted && !canary)
 
 /** Builds a defect in while its file is loaded. */
 function defect(built: Canary): Plugin {
-  const files = new Set(built.edits.map(({ file }) => file));
+  const files = filesOf(built);
   return {
     name: "canary",
     enforce: "pre",

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { basename, join, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build, type Plugin } from "esbuild";
-import { type Defect, patched } from "./canaries/patch.js";
+import { type Defect, filesOf, patched } from "./canaries/patch.js";
 
 /** What a bundle exports. */
 export type Simulation = typeof import("./entry.js");
@@ -67,7 +67,7 @@ export async function bundleSimulation(options: BundleOptions = {}): Promise<Bun
 }
 
 function patchPlugin(canary: Defect): { plugin: Plugin; missed: () => string[] } {
-  const files = new Set(canary.edits.map(({ file }) => file));
+  const files = filesOf(canary);
   const missed = new Set(files);
   // esbuild waits for this process at each file that matches.
   const filter = new RegExp([...files].map((file) => basename(file)).join("|"));

@@ -21,12 +21,12 @@ export class JavaRunner {
 
   /** A mutant is killed by a class of tests that fails with it, and passes without it. */
   judge(mutant: Mutant): Verdict {
-    const { file, name, tests } = mutant;
+    const { file, tests } = mutant;
     const classPath = (this.#classPath ??= this.#build());
     const folder = mkdtempSync(join(this.#scratch.path, "defect-"));
     const source = join(folder, basename(file));
     const text = readFileSync(join(ROOT, file), "utf8");
-    writeFileSync(source, patched(text, file, { name, edits: [mutant] }));
+    writeFileSync(source, patched(text, file, mutant));
     const flags = QUICK_JVM.map((flag) => `-J${flag}`);
     run(
       "javac",

@@ -1,12 +1,11 @@
 /** A saved defect, and whether it still fits the checkout. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Edit } from "../../simulation/canaries/patch.js";
+import type { Defect } from "../../simulation/canaries/patch.js";
 import { ROOT } from "../sources.js";
 
-export interface Mutant extends Edit {
-  /** What goes wrong with the defect. */
-  readonly name: string;
+/** Its name says what goes wrong. */
+export interface Mutant extends Omit<Defect, "also"> {
   /** Test files, from the root of the repository. One of them must fail. */
   readonly tests: readonly string[];
 }

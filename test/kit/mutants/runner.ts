@@ -67,7 +67,7 @@ export class MutantRunner {
     const transform = (source: string, path: string): string | undefined => {
       const mutant = this.#active;
       if (!mutant || path !== join(ROOT, mutant.file)) return undefined;
-      return patched(source, mutant.file, { name: mutant.name, edits: [mutant] });
+      return patched(source, mutant.file, mutant);
     };
     return createVitest(
       "test",

@@ -98,8 +98,8 @@ test.each([
   ["a change of owner waits for no running decision", " && this.#running.size === 0", ""],
   ["a change of owner waits for no change", "inbox[0].afterSeq", "0"],
 ])("the check fails if %s", async (name, find, replace) => {
-  const edits = [{ file: "packages/core/src/key-owners.ts", find, replace }];
-  using bundle = await bundleSimulation({ canary: { name, edits } });
+  const canary = { name, file: "packages/core/src/key-owners.ts", find, replace };
+  using bundle = await bundleSimulation({ canary });
   const simulation = (await import(bundle.url)) as Simulation;
   expect(SEEDS.some((seed) => raceDuringDeploy(seed, simulation).doubleWins.length > 0)).toBe(true);
 });

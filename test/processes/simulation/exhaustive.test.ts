@@ -76,7 +76,7 @@ const CANARIES: [law: Law, scope: string, file: string, find: string, replace: s
 test.each(CANARIES)(
   "a defect breaks the law %s in the scope %s, and the printed command replays that",
   async (law, scope, file, find, replace) => {
-    const defect = { name: law, edits: [{ file: `packages/core/src/${file}`, find, replace }] };
+    const defect = { name: law, file: `packages/core/src/${file}`, find, replace };
     const found = await run(`--exhaustive --scope ${scope} --depth 4`, defect);
     expect(found.output).toContain(`Broken law "${law}"`);
     expect(found.output).toContain("A writes the first values");
@@ -114,7 +114,7 @@ test.each([
   });
 
   const line = `--exhaustive --scope ${neighbour}`;
-  const defect = { name: "lost", edits: [{ ...edit, file: `packages/core/src/${edit.file}` }] };
+  const defect = { name: "lost", ...edit, file: `packages/core/src/${edit.file}` };
   expect(await run(line)).toMatchObject({ hasPassed: true });
   expect((await run(line, defect)).output).toContain('Broken law "lost"');
 });

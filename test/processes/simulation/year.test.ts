@@ -40,8 +40,8 @@ test.each([
     failure: /the oldest session stays small/,
   },
 ])("the year fails if $name", async ({ name, file, find, replace, failure }) => {
-  const edits = [{ file: `packages/core/src/${file}`, find, replace }];
-  using bundle = await bundleSimulation({ canary: { name, edits } });
+  const canary = { name, file: `packages/core/src/${file}`, find, replace };
+  using bundle = await bundleSimulation({ canary });
   const simulation = (await import(bundle.url)) as Simulation;
   expect(() => simulation.playYear(YEAR)).toThrow(failure);
 });

@@ -4,13 +4,12 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { MUTANTS } from "../../kit/mutants/list.js";
 import { CANARIES } from "../../simulation/canaries/list.js";
-import { type Canary, patched } from "../../simulation/canaries/patch.js";
+import { filesOf, patched } from "../../simulation/canaries/patch.js";
 
 const ROOT = new URL("../../../", import.meta.url);
 
 test.each(CANARIES)("the patch of $name applies to the current source", (canary) => {
-  const files = new Set(canary.edits.map(({ file }) => file));
-  for (const file of files) {
+  for (const file of filesOf(canary)) {
     const source = readFileSync(fileURLToPath(new URL(file, ROOT)), "utf8");
     expect(patched(source, file, canary)).not.toBe(source);
   }
@@ -29,13 +28,7 @@ test("every promise has a canary or a saved defect", () => {
 });
 
 describe("a patch", () => {
-  const canary: Canary = {
-    name: "tea",
-    says: "tea for two",
-    checkers: [],
-    seedsMax: 1,
-    edits: [{ file: "a.ts", find: "two", replace: "$&three" }],
-  };
+  const canary = { name: "tea", file: "a.ts", find: "two", replace: "$&three" };
 
   test("replaces its text literally", () => {
     expect(patched("tea for two", "a.ts", canary)).toBe("tea for $&three");

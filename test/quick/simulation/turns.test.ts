@@ -26,8 +26,8 @@ test.for([
   },
   { name: "a question has no deadline", find: " && nowMs < deadlineMs", failure: LATE_WAIT },
 ])("the search fails if $name", async ({ name, find, replace = "", failure }) => {
-  const edits = [{ file: "packages/core/src/recalls.ts", find, replace }];
-  using bundle = await bundleSimulation({ canary: { name, edits } });
+  const canary = { name, file: "packages/core/src/recalls.ts", find, replace };
+  using bundle = await bundleSimulation({ canary });
   const simulation = (await import(bundle.url)) as Simulation;
   expect(searchTurns(simulation, DEPTH).failure).toContain(failure);
 });

@@ -140,7 +140,7 @@ test("the allowed cases are listed in plain words, without the counts of coverag
 function progressOn(isTTY: boolean): string {
   vi.useFakeTimers();
   vi.stubEnv("TERM", "xterm");
-  onTestFinished(() => void vi.useRealTimers().unstubAllEnvs());
+  onTestFinished(() => void vi.useRealTimers());
   let text = "";
   const write = (more: string | Uint8Array): boolean => Boolean((text += more));
   {

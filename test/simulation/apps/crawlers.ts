@@ -43,8 +43,7 @@ export class CrawlersRun {
   async play(): Promise<void> {
     const site = this.#site;
     const { cluster, random } = site;
-    for (let i = 1; i <= this.#nodes; i++) cluster.add(`n${i}`);
-    for (const name of cluster.names) cluster.start(name);
+    site.boot(this.#nodes);
     await site.runFor(3_000);
     for (let i = 0; i < SESSIONS_MAX + 4; i++) await this.#arrive(random.pick(cluster.names));
     for (let i = 0; i < 4; i++) await this.#comeBack();

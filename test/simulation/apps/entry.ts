@@ -2,7 +2,6 @@
  * The further runs of each seed: apps on the library and the sidecar as they ship, on simulated nodes.
  * {@link UserView} judges them from outside.
  */
-import type { Millis } from "@session-mesh/core";
 import {
   addEvidence,
   Cluster,
@@ -28,15 +27,13 @@ import { CrawlersRun } from "./crawlers.js";
 import { KeysRun } from "./keys.js";
 import { ReturnsRun } from "./returns/run.js";
 import { Server } from "./server.js";
+import { Servers } from "./servers.js";
 import { VirtualProcesses } from "./virtual-process.js";
 
 interface AppsRunOptions {
   readonly override?: Override<AppsOptions> | undefined;
   readonly log?: ((line: string) => void) | undefined;
 }
-
-/** The longest drain, so that every deploy is over afterwards. */
-const DEPLOY_MS_MAX: Millis = 30_000;
 
 export { integrationsOf };
 
@@ -95,14 +92,11 @@ async function play(
 }
 
 class AppsRun {
-  readonly #processes: VirtualProcesses;
   readonly #options: AppsOptions;
-  readonly #cluster: Cluster;
   readonly #nemesis: Nemesis;
   readonly #view: UserView;
   readonly #browsers: Browsers;
-  readonly #servers = new Map<NodeRun, { server: Server; app: App }>();
-  #rejection: { readonly error: unknown } | undefined;
+  readonly #servers: Servers<{ server: Server; app: App }>;
 
   constructor(simulator: Simulator, processes: VirtualProcesses, options: AppsOptions) {
     const network = new Network(simulator, options.network);
@@ -113,9 +107,7 @@ class AppsRun {
       const isBack = traceEvent.type === "node-started" || traceEvent.type === "node-resumed";
       if (isBack) this.#browsers.greet(traceEvent.node);
     };
-    this.#processes = processes;
     this.#options = options;
-    this.#cluster = cluster;
     this.#nemesis = new Nemesis(simulator, { network, cluster }, options.nemesis);
     this.#view = new UserView(simulator, schedule, {
       ...INTEGRATIONS[options.integration],
@@ -126,11 +118,16 @@ class AppsRun {
       isDurable: cluster.durability === "disk",
       forgetsLogouts: options.limits.tombstonesMax !== undefined,
     });
-    const appOn = (run: NodeRun): App => this.#serverOn(run).app;
-    const failed = (error: unknown): void => void (this.#rejection ??= { error });
+    const appOn = (run: NodeRun): App => this.#servers.on(run).app;
+    const failed = (error: unknown): void => this.#servers.fail(error);
     const parts = { simulator, cluster, processes, view: this.#view, appOn, failed };
     this.#browsers = new Browsers(parts, options.users);
-    cluster.onEvent((run, event) => this.#servers.get(run)?.server.hear(event));
+    const { integration, acks, keyAcks, users } = options;
+    this.#servers = new Servers(cluster, processes, (run) => {
+      const server = new Server(run, processes, acks);
+      const settings = { idleMs: users.idleMs, acks, keyAcks };
+      return { server, app: INTEGRATIONS[integration].start(server, settings) };
+    });
   }
 
   get counts(): Record<string, number> {
@@ -142,43 +139,17 @@ class AppsRun {
   }
 
   async play(): Promise<void> {
-    const cluster = this.#cluster;
-    for (let i = 1; i <= this.#options.nodes; i++) cluster.add(`n${i}`);
-    for (const name of cluster.names) cluster.start(name);
-    await this.#runFor(this.#options.calmMs);
+    this.#servers.boot(this.#options.nodes);
+    await this.#servers.runFor(this.#options.calmMs);
     this.#nemesis.start();
-    await this.#runFor(this.#options.faultsMs);
+    await this.#servers.runFor(this.#options.faultsMs);
     this.#nemesis.heal();
-    await this.#runFor(1_000);
+    await this.#servers.runFor(1_000);
     this.#browsers.stop();
-    const isDeploying = (name: string): boolean => cluster.runOn(name)?.isDraining !== false;
-    for (let ms = 0; ms < DEPLOY_MS_MAX && cluster.names.some(isDeploying); ms += 1_000) {
-      await this.#runFor(1_000);
-    }
-    await this.#runFor(SETTLED_MS);
+    await this.#servers.untilDeployed();
+    await this.#servers.runFor(SETTLED_MS);
     this.#browsers.visitAll();
-    await this.#runFor(2_000);
+    await this.#servers.runFor(2_000);
     this.#view.checkAnswered();
-  }
-
-  #runFor(durationMs: Millis): Promise<void> {
-    return this.#processes.runFor(durationMs, () => {
-      if (this.#rejection) throw this.#rejection.error;
-      for (const run of this.#cluster.runs()) this.#serverOn(run).server.deliverEvents();
-    });
-  }
-
-  #serverOn(run: NodeRun): { server: Server; app: App } {
-    let started = this.#servers.get(run);
-    if (!started) {
-      const { integration, acks, keyAcks, users } = this.#options;
-      const server = new Server(run, this.#processes, acks);
-      started = {
-        server,
-        app: INTEGRATIONS[integration].start(server, { idleMs: users.idleMs, acks, keyAcks }),
-      };
-      this.#servers.set(run, started);
-    }
-    return started;
   }
 }

@@ -19,6 +19,7 @@ import {
 import type { Key } from "../../../packages/sidecar/src/keyspace/key.js";
 import { Keyspace } from "../../../packages/sidecar/src/keyspace/keyspace.js";
 import { Server } from "./server.js";
+import { Servers } from "./servers.js";
 import type { VirtualProcesses } from "./virtual-process.js";
 
 /** The cluster and its faults. */
@@ -31,7 +32,6 @@ interface KeysOptions extends ClusterOptions {
 
 const CALM_MS: Millis = 3_000;
 const FAULTS_MS: Millis = 10_000;
-const DEPLOY_MS_MAX: Millis = 30_000;
 const HEALED_MS: Millis = 8_000;
 
 const TTL_MS: Millis = 1_200;
@@ -110,8 +110,7 @@ export class KeysRun {
   readonly #nemesis: Nemesis;
   readonly #random: Prng;
   readonly #histories = KEYS.map((name) => new History(name));
-  readonly #servers = new Map<NodeRun, { server: Server; keyspace: Keyspace }>();
-  #rejection: { readonly error: unknown } | undefined;
+  readonly #servers: Servers<{ server: Server; keyspace: Keyspace }>;
   #isWorking = true;
 
   constructor(simulator: Simulator, processes: VirtualProcesses, options: KeysOptions) {
@@ -123,7 +122,10 @@ export class KeysRun {
     this.#cluster = new Cluster(simulator, network, options);
     this.#nemesis = new Nemesis(simulator, { network, cluster: this.#cluster }, options.nemesis);
     this.#random = simulator.fork();
-    this.#cluster.onEvent((run, event) => this.#servers.get(run)?.server.hear(event));
+    this.#servers = new Servers(this.#cluster, processes, (run) => {
+      const server = new Server(run, processes, options.acks);
+      return { server, keyspace: new Keyspace(server.mesh, { localKeys: [] }, run) };
+    });
   }
 
   get counts(): Record<string, number> {
@@ -131,20 +133,15 @@ export class KeysRun {
   }
 
   async play(): Promise<void> {
-    const cluster = this.#cluster;
-    for (let i = 1; i <= this.#options.nodes; i++) cluster.add(`n${i}`);
-    for (const name of cluster.names) cluster.start(name);
-    await this.#runFor(CALM_MS);
+    this.#servers.boot(this.#options.nodes);
+    await this.#servers.runFor(CALM_MS);
     this.#next();
     this.#nemesis.start();
-    await this.#runFor(FAULTS_MS);
+    await this.#servers.runFor(FAULTS_MS);
     this.#isWorking = false;
     this.#nemesis.heal();
-    const isDeploying = (name: string): boolean => cluster.runOn(name)?.isDraining !== false;
-    for (let ms = 0; ms < DEPLOY_MS_MAX && cluster.names.some(isDeploying); ms += 1_000) {
-      await this.#runFor(1_000);
-    }
-    await this.#runFor(HEALED_MS);
+    await this.#servers.untilDeployed();
+    await this.#servers.runFor(HEALED_MS);
     for (const history of this.#histories) await this.#checkAtRest(history);
     if (this.#network.counts.cuts > 0) this.#simulator.checked("P8");
     this.#checkRecords();
@@ -169,7 +166,7 @@ export class KeysRun {
 
   /** Runs a command on a key, and checks what it sees first. */
   #send(run: NodeRun, history: History, act: (key: Key, seen: string[]) => void): void {
-    const { keyspace } = this.#serverOn(run);
+    const { keyspace } = this.#servers.on(run);
     this.#processes.enter(run);
     const client = { clientId: keyspace.newClientId(), db: 0 };
     const outcome = keyspace.one(client, Buffer.from(history.name), (key) => {
@@ -178,7 +175,7 @@ export class KeysRun {
       act(key, seen);
       return DONE;
     });
-    if (outcome instanceof Promise) outcome.catch((error) => (this.#rejection ??= { error }));
+    if (outcome instanceof Promise) outcome.catch((error) => this.#servers.fail(error));
   }
 
   #write(run: NodeRun, history: History, key: Key, seen: readonly string[]): void {
@@ -245,7 +242,7 @@ export class KeysRun {
         }
       });
     }
-    await this.#runFor(300);
+    await this.#servers.runFor(300);
     if (answers.size === 1) return;
     this.#simulator.fail("P8 in a key", `${history.name} has ${[...answers].join(" or ")}`);
   }
@@ -285,24 +282,6 @@ export class KeysRun {
 
   #count(name: string): void {
     this.#counts[name] = (this.#counts[name] ?? 0) + 1;
-  }
-
-  #runFor(durationMs: Millis): Promise<void> {
-    return this.#processes.runFor(durationMs, () => {
-      if (this.#rejection) throw this.#rejection.error;
-      for (const run of this.#cluster.runs()) this.#serverOn(run).server.deliverEvents();
-    });
-  }
-
-  #serverOn(run: NodeRun): { server: Server; keyspace: Keyspace } {
-    let started = this.#servers.get(run);
-    if (!started) {
-      const server = new Server(run, this.#processes, this.#options.acks);
-      const clock = { wallMs: () => run.wallMs(), elapsedMs: () => run.elapsedMs() };
-      started = { server, keyspace: new Keyspace(server.mesh, { localKeys: [] }, clock) };
-      this.#servers.set(run, started);
-    }
-    return started;
   }
 }
 

@@ -36,15 +36,7 @@ function canary(
 ): Canary {
   const draw = typeof situation === "string" ? { integration: situation } : situation;
   const override: Override<AppsOptions> = { ...draw, keys: "none", returns: "none" };
-  return {
-    name,
-    says,
-    checkers: [checker],
-    seedsMax: 200,
-    isInApps: true,
-    override,
-    edits: [edit],
-  };
+  return { name, says, checkers: [checker], seedsMax: 200, isInApps: true, override, ...edit };
 }
 
 export const APP_CANARIES: readonly Canary[] = [

@@ -14,7 +14,7 @@ function canary(
   [file, find, replace]: [file: string, find: string, replace: string],
 ): Canary {
   const run = { seedsMax: 20, isInApps: true, override: CRAWLERS_ONLY };
-  return { name, says, checkers: ["P14 unused"], ...run, edits: [{ file, find, replace }] };
+  return { name, says, checkers: ["P14 unused"], ...run, file, find, replace };
 }
 
 export const CRAWLER_CANARIES: readonly Canary[] = [

@@ -35,13 +35,9 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     says: "a session that no member holds counts as unknown",
     checkers: ["P8 recovery"],
     seedsMax: 20,
-    edits: [
-      {
-        file: `${CORE}/reads/pulls.ts`,
-        find: `if (missing.length === 0) return "absent";`,
-        replace: "",
-      },
-    ],
+    file: `${CORE}/reads/pulls.ts`,
+    find: `if (missing.length === 0) return "absent";`,
+    replace: "",
   },
   {
     name: "impatient-pull",
@@ -49,13 +45,9 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     checkers: ["a returning visitor gets a session that keeps what is put into it"],
     seedsMax: 40,
     override: { ...CUTS, areDeadlinesFixed: true },
-    edits: [
-      {
-        file: `${CORE}/reads/pulls.ts`,
-        find: "pull.waitingFor.size === 0 || this.#expectsAnswer(pull)",
-        replace: "pull.waitingFor.size === 0",
-      },
-    ],
+    file: `${CORE}/reads/pulls.ts`,
+    find: "pull.waitingFor.size === 0 || this.#expectsAnswer(pull)",
+    replace: "pull.waitingFor.size === 0",
   },
   {
     name: "expired-proof",
@@ -63,13 +55,9 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     checkers: ["no user with a live session is given another id", "P9"],
     seedsMax: 60,
     override: CUTS,
-    edits: [
-      {
-        file: `${CORE}/reads/pulls.ts`,
-        find: `  if (copy === "idle-expired" || bornAtMs === undefined) return "unknown";\n`,
-        replace: `  if (copy === "idle-expired") return "absent";\n  if (bornAtMs === undefined) return "unknown";\n`,
-      },
-    ],
+    file: `${CORE}/reads/pulls.ts`,
+    find: `  if (copy === "idle-expired" || bornAtMs === undefined) return "unknown";\n`,
+    replace: `  if (copy === "idle-expired") return "absent";\n  if (bornAtMs === undefined) return "unknown";\n`,
   },
   {
     name: "plain-regeneration",
@@ -77,13 +65,9 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     checkers: ["M13"],
     seedsMax: 40,
     override: { workload: { regenerateRate: 0.1, oldCookieRate: 0.5 } },
-    edits: [
-      {
-        file: `${CORE}/local/local-sessions.ts`,
-        find: "const regeneratedAtMs = isRegenerated ? nowMs : 0;",
-        replace: "const regeneratedAtMs = 0;",
-      },
-    ],
+    file: `${CORE}/local/local-sessions.ts`,
+    find: "const regeneratedAtMs = isRegenerated ? nowMs : 0;",
+    replace: "const regeneratedAtMs = 0;",
   },
   {
     name: "hasty-verdict",
@@ -97,13 +81,9 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
       nemesis: { weights: { deploy: 4, halves: 2 }, pauseMs: 500 },
       workload: { pauseMs: 100, datedIdRate: 0 },
     },
-    edits: [
-      {
-        file: `${CORE}/reads/pulls.ts`,
-        find: `  if (!missing) return "unknown";\n`,
-        replace: `  if (!missing) return "absent";\n`,
-      },
-    ],
+    file: `${CORE}/reads/pulls.ts`,
+    find: `  if (!missing) return "unknown";\n`,
+    replace: `  if (!missing) return "absent";\n`,
   },
   {
     name: "forgotten-leaver",
@@ -135,13 +115,9 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
         burstRate: 0,
       },
     },
-    edits: [
-      {
-        file: `${CORE}/reads/pulls.ts`,
-        find: `  if (isNewer && copy === undefined) return "unknown";\n`,
-        replace: "",
-      },
-    ],
+    file: `${CORE}/reads/pulls.ts`,
+    find: `  if (isNewer && copy === undefined) return "unknown";\n`,
+    replace: "",
   },
   {
     name: "shown-past",
@@ -152,13 +128,9 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     ],
     seedsMax: 60,
     override: CUTS,
-    edits: [
-      {
-        file: `${CORE}/session/table/held-session.ts`,
-        find: "return since === undefined ? this.open().root",
-        replace: "return since === undefined || since > 0 ? this.open().root",
-      },
-    ],
+    file: `${CORE}/session/table/held-session.ts`,
+    find: "return since === undefined ? this.open().root",
+    replace: "return since === undefined || since > 0 ? this.open().root",
   },
   {
     name: "idle-logout",
@@ -166,14 +138,10 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
     checkers: ["a logout that was answered stays"],
     seedsMax: 60,
     override: { ...CUTS, workload: { ...CUTS.workload, logoutRate: 0.3 } },
-    edits: [
-      {
-        file: `${CORE}/local/local-sessions.ts`,
-        find: `    if (table.tombstone(session)) return { status: "gone" };\n`,
-        replace: `    const state = this.get(session, "live");
+    file: `${CORE}/local/local-sessions.ts`,
+    find: `    if (table.tombstone(session)) return { status: "gone" };\n`,
+    replace: `    const state = this.get(session, "live");
     if (state.status !== "held" || state.lifetime !== "live") return { status: "gone" };\n`,
-      },
-    ],
   },
   {
     name: "early-ready",
@@ -186,12 +154,8 @@ export const EXISTENCE_CANARIES: readonly Canary[] = [
       nemesis: { weights: { deploy: 4 }, pauseMs: 1_000 },
       workload: { pauseMs: 100 },
     },
-    edits: [
-      {
-        file: `${CORE}/replication/bootstrap.ts`,
-        find: "if (this.#graceLeftMs > 0 && !this.#syncWithAllPeers()) return;",
-        replace: "",
-      },
-    ],
+    file: `${CORE}/replication/bootstrap.ts`,
+    find: "if (this.#graceLeftMs > 0 && !this.#syncWithAllPeers()) return;",
+    replace: "",
   },
 ];

@@ -13,15 +13,7 @@ const EXPIRED = "an expired key is read";
 const KEYS_ONLY: Override<AppsOptions> = { keys: "only", returns: "none" };
 
 function canary(name: string, says: string, checkers: string[], edit: Edit): Canary {
-  return {
-    name,
-    says,
-    checkers,
-    seedsMax: 150,
-    isInApps: true,
-    override: KEYS_ONLY,
-    edits: [edit],
-  };
+  return { name, says, checkers, seedsMax: 150, isInApps: true, override: KEYS_ONLY, ...edit };
 }
 
 export const KEY_CANARIES: readonly Canary[] = [

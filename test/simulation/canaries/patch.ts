@@ -16,9 +16,10 @@ export interface Edit {
   readonly replace: string;
 }
 
-export interface Defect {
+export interface Defect extends Edit {
   readonly name: string;
-  readonly edits: readonly Edit[];
+  /** The further changes of a defect that one change does not make. */
+  readonly also?: readonly Edit[];
 }
 
 /** A defect that must be caught. */
@@ -35,15 +36,19 @@ export interface Canary extends Defect {
   readonly override?: Override<SwarmOptions>;
 }
 
+export function filesOf(defect: Defect): Set<string> {
+  return new Set([defect, ...(defect.also ?? [])].map(({ file }) => file));
+}
+
 /** The defective source of a file; throws where a text to replace is not there exactly once. */
-export function patched(source: string, file: string, { name, edits }: Defect): string {
+export function patched(source: string, file: string, defect: Defect): string {
   let text = source;
-  for (const edit of edits) {
+  for (const edit of [defect, ...(defect.also ?? [])]) {
     if (edit.file !== file) continue;
     const count = text.split(edit.find).length - 1;
     if (count !== 1) {
       throw new Error(
-        `canary ${name}: its text occurs ${count} times in ${file}, not once; ` +
+        `canary ${defect.name}: its text occurs ${count} times in ${file}, not once; ` +
           `bring test/simulation/canaries up to date with the code:\n${edit.find}`,
       );
     }

@@ -18,7 +18,7 @@ function canary(
   [file, find, replace]: [file: string, find: string, replace: string],
 ): Canary {
   const run = { seedsMax: 150, isInApps: true, override: RETURNS_ONLY };
-  return { name, says, checkers: [checker], ...run, edits: [{ file, find, replace }] };
+  return { name, says, checkers: [checker], ...run, file, find, replace };
 }
 
 export const RETURN_CANARIES: readonly Canary[] = [

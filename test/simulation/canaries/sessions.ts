@@ -14,26 +14,18 @@ export const SESSION_CANARIES: readonly Canary[] = [
     says: "a logout is forgotten three seconds after its session began",
     checkers: ["P3", "P8"],
     seedsMax: 120,
-    edits: [
-      {
-        file: `${CORE}/session/life/expiry.ts`,
-        find: "return absoluteExpiresAtMs + 2 * clockMarginMs;",
-        replace: "return absoluteExpiresAtMs - 30 * 86_400_000 + 3_000 + 0 * clockMarginMs;",
-      },
-    ],
+    file: `${CORE}/session/life/expiry.ts`,
+    find: "return absoluteExpiresAtMs + 2 * clockMarginMs;",
+    replace: "return absoluteExpiresAtMs - 30 * 86_400_000 + 3_000 + 0 * clockMarginMs;",
   },
   {
     name: "generous-touch",
     says: "a touch is rounded up one step too far",
     checkers: ["P4 late"],
     seedsMax: 10,
-    edits: [
-      {
-        file: `${CORE}/session/life/expiry.ts`,
-        find: "return Math.ceil(nowMs / stepMs) * stepMs;",
-        replace: "return Math.ceil(nowMs / stepMs + 1) * stepMs;",
-      },
-    ],
+    file: `${CORE}/session/life/expiry.ts`,
+    find: "return Math.ceil(nowMs / stepMs) * stepMs;",
+    replace: "return Math.ceil(nowMs / stepMs + 1) * stepMs;",
   },
   {
     name: "room-from-live",
@@ -41,13 +33,9 @@ export const SESSION_CANARIES: readonly Canary[] = [
     checkers: ["P4 early"],
     seedsMax: 60,
     override: { limits: { sessionsMax: 2 }, workload: { users: 4 } },
-    edits: [
-      {
-        file: `${CORE}/budgets/capacity.ts`,
-        find: "table.expiredIn(partition, nowMs)",
-        replace: "table.expiredIn(partition, Infinity)",
-      },
-    ],
+    file: `${CORE}/budgets/capacity.ts`,
+    find: "table.expiredIn(partition, nowMs)",
+    replace: "table.expiredIn(partition, Infinity)",
   },
   {
     name: "false-cutoffs",
@@ -55,13 +43,9 @@ export const SESSION_CANARIES: readonly Canary[] = [
     checkers: ["P14"],
     seedsMax: 60,
     override: FULL_WITH_CUTOFFS,
-    edits: [
-      {
-        file: `${CORE}/session/table/held-session.ts`,
-        find: 'fields.has(CUTOFF) ? "cutoffs"',
-        replace: 'fields.size > 0 ? "cutoffs"',
-      },
-    ],
+    file: `${CORE}/session/table/held-session.ts`,
+    find: 'fields.has(CUTOFF) ? "cutoffs"',
+    replace: 'fields.size > 0 ? "cutoffs"',
   },
   {
     name: "counted-cutoffs",
@@ -69,52 +53,41 @@ export const SESSION_CANARIES: readonly Canary[] = [
     checkers: ["P14"],
     seedsMax: 60,
     override: FULL_WITH_CUTOFFS,
-    edits: [{ file: `${CORE}/budgets/capacity.ts`, find: " - cutoffs.count", replace: "" }],
+    file: `${CORE}/budgets/capacity.ts`,
+    find: " - cutoffs.count",
+    replace: "",
   },
   {
     name: "untold-logout",
     says: "a logout is confirmed and not told",
     checkers: ["P1", "P3", "P8"],
     seedsMax: 60,
-    edits: [
-      {
-        file: `${CORE}/local/local-sessions.ts`,
-        find: 'const seq = this.#push({ kind: "tombstone", session, ...tombstone });',
-        replace:
-          'const seq = this.#push({ kind: "delta", session, fields: {}, commit: undefined });',
-      },
-    ],
+    file: `${CORE}/local/local-sessions.ts`,
+    find: 'const seq = this.#push({ kind: "tombstone", session, ...tombstone });',
+    replace: 'const seq = this.#push({ kind: "delta", session, fields: {}, commit: undefined });',
   },
   {
     name: "last-touch",
     says: "of two touches the one that arrives last counts, not the later one",
     checkers: ["P4", "P8", "M10"],
     seedsMax: 80,
-    edits: [
-      {
-        file: `${CORE}/session/life/envelope.ts`,
-        find: "touchedAtMs: Math.max(a.touchedAtMs, b.touchedAtMs),",
-        replace: "touchedAtMs: b.touchedAtMs,",
-      },
-    ],
+    file: `${CORE}/session/life/envelope.ts`,
+    find: "touchedAtMs: Math.max(a.touchedAtMs, b.touchedAtMs),",
+    replace: "touchedAtMs: b.touchedAtMs,",
   },
   {
     name: "reused-writer",
     says: "a node that comes back writes under the same writer as before",
     checkers: ["P1", "P8", "M8", "M11", "no exception escapes", "clocks are monotone"],
     seedsMax: 100,
-    edits: [
-      {
-        file: `${CORE}/replica.ts`,
-        find: "    const context = createContext(config, runtime);\n",
-        replace: `    config = {
+    file: `${CORE}/replica.ts`,
+    find: "    const context = createContext(config, runtime);\n",
+    replace: `    config = {
       ...config,
       writer: [...config.node].reduce((sum, letter) => sum * 31 + letter.charCodeAt(0), 7) as never,
     };
     const context = createContext(config, runtime);
 `,
-      },
-    ],
   },
   {
     name: "bare-fingerprint",
@@ -137,17 +110,13 @@ export const SESSION_CANARIES: readonly Canary[] = [
         absoluteMs: 86_400_000,
       },
     },
-    edits: [
-      {
-        file: `${CORE}/session/table/digests.ts`,
-        find: `    mixer.word(2).number(envelope.createdAtMs).number(envelope.absoluteExpiresAtMs);
+    file: `${CORE}/session/table/digests.ts`,
+    find: `    mixer.word(2).number(envelope.createdAtMs).number(envelope.absoluteExpiresAtMs);
     mixer.number(envelope.idleMs).number(envelope.idleStamp.hlc).number(envelope.idleStamp.writer);
     mixer.number(envelope.touchedAtMs);
     for (const value of envelope.revisions) mixer.number(value);
 `,
-        replace: "",
-      },
-    ],
+    replace: "",
   },
   {
     name: "low-clock",
@@ -162,12 +131,10 @@ export const SESSION_CANARIES: readonly Canary[] = [
       },
       workload: { pauseMs: 150, roamRate: 1, idleMs: 86_400_000 },
     },
-    edits: [
-      {
-        file: `${CORE}/local/id-reuse.ts`,
-        find: "nextHlc(seen, isNewLife);",
-        replace: "nextHlc();",
-      },
+    file: `${CORE}/local/id-reuse.ts`,
+    find: "nextHlc(seen, isNewLife);",
+    replace: "nextHlc();",
+    also: [
       {
         file: `${CORE}/session/document/document.ts`,
         find: `    assert(hlc > this.documentHlcMax, "a commit is not above the clocks that it saw", hlc);\n`,
@@ -180,26 +147,20 @@ export const SESSION_CANARIES: readonly Canary[] = [
     says: "of two writes the higher writer's counts, not the later one",
     checkers: ["M1-M12", "M2", "P5"],
     seedsMax: 60,
-    edits: [
-      {
-        file: `${CORE}/session/document/view.ts`,
-        find: "return a.hlc - b.hlc || a.writer - b.writer || a.index - b.index;",
-        replace: "return a.writer - b.writer || a.index - b.index;",
-      },
-    ],
+    file: `${CORE}/session/document/view.ts`,
+    find: "return a.hlc - b.hlc || a.writer - b.writer || a.index - b.index;",
+    replace: "return a.writer - b.writer || a.index - b.index;",
   },
   {
     name: "double-count",
     says: "an increment that arrives again counts again",
     checkers: ["M8", "M11", "M1-M12", "P5", "P8"],
     seedsMax: 60,
-    edits: [
-      {
-        file: `${CORE}/session/document/document.ts`,
-        find: "        if (entry.index < known) continue;\n",
-        replace:
-          '        if (entry.index < known && !String((entry.raw as unknown[])[0]).includes("+")) continue;\n',
-      },
+    file: `${CORE}/session/document/document.ts`,
+    find: "        if (entry.index < known) continue;\n",
+    replace:
+      '        if (entry.index < known && !String((entry.raw as unknown[])[0]).includes("+")) continue;\n',
+    also: [
       {
         file: `${CORE}/session/document/entries.ts`,
         find: "      const cells = (counter.cells ??= new Map<WriterId, Entry>());\n",
@@ -255,13 +216,9 @@ export const SESSION_CANARIES: readonly Canary[] = [
         },
       },
     },
-    edits: [
-      {
-        file: `${CORE}/replication/anti-entropy/retention.ts`,
-        find: "members?.every((member) => ",
-        replace: "members?.every((member) => true || ",
-      },
-    ],
+    file: `${CORE}/replication/anti-entropy/retention.ts`,
+    find: "members?.every((member) => ",
+    replace: "members?.every((member) => true || ",
   },
   {
     name: "wrong-join",
@@ -272,13 +229,9 @@ export const SESSION_CANARIES: readonly Canary[] = [
       nemesis: { weights: { halves: 3, hole: 3 }, pauseMs: 400 },
       workload: { fieldsRate: 0.5, draftsRate: 0.3, pauseMs: 200, companionRate: 0.7 },
     },
-    edits: [
-      {
-        file: `${CORE}/session/life/named-fields.ts`,
-        find: 'compareValues(a.value, b.value) * (a.join === "min" ? -1 : 1);',
-        replace: "compareValues(a.value, b.value);",
-      },
-    ],
+    file: `${CORE}/session/life/named-fields.ts`,
+    find: 'compareValues(a.value, b.value) * (a.join === "min" ? -1 : 1);',
+    replace: "compareValues(a.value, b.value);",
   },
   {
     name: "undone-removal",
@@ -303,13 +256,9 @@ export const SESSION_CANARIES: readonly Canary[] = [
         activities: { mark: 0, thing: 4, push: 0, increment: 0, scratch: 0, visit: 0, shape: 0 },
       },
     },
-    edits: [
-      {
-        file: `${CORE}/session/document/entries.ts`,
-        find: "element.isRemoved === isRemoval ? isLater : isRemoval",
-        replace: "element.isRemoved === isRemoval ? isLater : isRemoval || isLater",
-      },
-    ],
+    file: `${CORE}/session/document/entries.ts`,
+    find: "element.isRemoved === isRemoval ? isLater : isRemoval",
+    replace: "element.isRemoved === isRemoval ? isLater : isRemoval || isLater",
   },
   {
     name: "orphaned-parts",
@@ -317,13 +266,9 @@ export const SESSION_CANARIES: readonly Canary[] = [
     checkers: ["M1-M12"],
     seedsMax: 60,
     override: { nodes: 3, workload: { modelRate: 1, activities: { scratch: 8, whole: 8 } } },
-    edits: [
-      {
-        file: `${CORE}/session/document/assignments.ts`,
-        find: "role === PART && ",
-        replace: "false && ",
-      },
-    ],
+    file: `${CORE}/session/document/assignments.ts`,
+    find: "role === PART && ",
+    replace: "false && ",
   },
   {
     name: "revived-field",
@@ -331,13 +276,9 @@ export const SESSION_CANARIES: readonly Canary[] = [
     checkers: ["M1-M12"],
     seedsMax: 60,
     override: { nodes: 3, workload: { modelRate: 1, activities: { scratch: 8, tree: 8 } } },
-    edits: [
-      {
-        file: `${CORE}/session/document/entries.ts`,
-        find: "if (!note) return fields;",
-        replace: "return fields;",
-      },
-    ],
+    file: `${CORE}/session/document/entries.ts`,
+    find: "if (!note) return fields;",
+    replace: "return fields;",
   },
   {
     name: "lost-new-field",
@@ -345,13 +286,9 @@ export const SESSION_CANARIES: readonly Canary[] = [
     checkers: ["M1-M12"],
     seedsMax: 60,
     override: { nodes: 3, workload: { modelRate: 1, activities: { scratch: 8, tree: 8 } } },
-    edits: [
-      {
-        file: `${CORE}/session/document/entries.ts`,
-        find: " && seen.has(view.key.slice(key.length))",
-        replace: "",
-      },
-    ],
+    file: `${CORE}/session/document/entries.ts`,
+    find: " && seen.has(view.key.slice(key.length))",
+    replace: "",
   },
   {
     name: "restarted-list",
@@ -359,13 +296,9 @@ export const SESSION_CANARIES: readonly Canary[] = [
     checkers: ["M1-M12"],
     seedsMax: 60,
     override: { nodes: 3, workload: { modelRate: 1, activities: { same: 30 } } },
-    edits: [
-      {
-        file: `${CORE}/session/document/overlaps.ts`,
-        find: "listAlreadyExists(operation, operations, entries, current)",
-        replace: "false",
-      },
-    ],
+    file: `${CORE}/session/document/overlaps.ts`,
+    find: "listAlreadyExists(operation, operations, entries, current)",
+    replace: "false",
   },
   {
     name: "doubled-list",
@@ -373,13 +306,9 @@ export const SESSION_CANARIES: readonly Canary[] = [
     checkers: ["M1-M12"],
     seedsMax: 60,
     override: { nodes: 3, workload: { modelRate: 1, activities: { same: 30 } } },
-    edits: [
-      {
-        file: `${CORE}/session/document/assignments.ts`,
-        find: "isNote(element.role) && ",
-        replace: "false && ",
-      },
-    ],
+    file: `${CORE}/session/document/assignments.ts`,
+    find: "isNote(element.role) && ",
+    replace: "false && ",
   },
   {
     name: "greedy-range",
@@ -399,12 +328,8 @@ export const SESSION_CANARIES: readonly Canary[] = [
         activities: { mark: 0, thing: 4, push: 0, increment: 0, scratch: 0, visit: 0, shape: 0 },
       },
     },
-    edits: [
-      {
-        file: `${CORE}/session/document/keys.ts`,
-        find: "previous && !afterKept.has(i)",
-        replace: "previous",
-      },
-    ],
+    file: `${CORE}/session/document/keys.ts`,
+    find: "previous && !afterKept.has(i)",
+    replace: "previous",
   },
 ];

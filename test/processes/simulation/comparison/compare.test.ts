@@ -12,7 +12,7 @@ test.each([
   ["timers", "replica.ts", "* 0.75", "* 0.76"],
   ["link", "messages.ts", "PROTOCOL_MAX = 1", "PROTOCOL_MAX = 2"],
 ])("the comparison finds a harmless difference in %s", async (channel, file, find, replace) => {
-  const defect = { name: channel, edits: [{ file: `packages/core/src/${file}`, find, replace }] };
+  const defect = { name: channel, file: `packages/core/src/${file}`, find, replace };
   expect(await compareBuilds({ ...SAME, defect })).toMatch(new RegExp(`${channel}.* before:`));
 });
 
@@ -22,6 +22,6 @@ test("the comparison reaches the code for stuck links", async () => {
     find: "heartbeatIntervalMs + 2 * TICK_MS",
     replace: "heartbeatIntervalMs * 0",
   };
-  const defect = { name: "stuck", edits: [edit] };
+  const defect = { name: "stuck", ...edit };
   expect(await compareBuilds({ ...SAME, seeds: 10, defect })).toContain("The builds differ");
 });

@@ -28,8 +28,7 @@ export class ReturnsRun {
   async play(): Promise<void> {
     const site = this.#site;
     const { cluster, random } = site;
-    for (let i = 1; i <= this.#nodes; i++) cluster.add(`n${i}`);
-    for (const name of cluster.names) cluster.start(name);
+    site.boot(this.#nodes);
     await site.runFor(3_000);
     await site.create(cluster.names);
     for (let i = 0; i < EVENTS_PER_RUN; i++) {

@@ -7,6 +7,7 @@ import { Cluster, Network, type NodeRun, type Simulator } from "@session-mesh/si
 import { Keyspace } from "../../../../packages/sidecar/src/keyspace/keyspace.js";
 import type { AppsOptions } from "../draw.js";
 import { Server } from "../server.js";
+import { Servers } from "../servers.js";
 import type { VirtualProcesses } from "../virtual-process.js";
 import { type IntegrationName, INTEGRATIONS, type Seen } from "./integrations.js";
 
@@ -32,7 +33,7 @@ export interface Thing {
   hasEnded: boolean;
 }
 
-export class Site {
+export class Site extends Servers<{ server: Server; keyspace: Keyspace }> {
   readonly counts: Record<string, number> = {};
   readonly things: Thing[] = [];
   readonly cluster: Cluster;
@@ -40,7 +41,6 @@ export class Site {
   readonly random: Prng;
   readonly #simulator: Simulator;
   readonly #processes: VirtualProcesses;
-  readonly #servers = new Map<NodeRun, { server: Server; keyspace: Keyspace }>();
   #nameCount = 0;
 
   constructor(
@@ -50,21 +50,26 @@ export class Site {
     limits: Partial<Limits> = LIMITS,
   ) {
     const { keepsNodeIds, seedsMax } = options;
+    const random = simulator.fork();
+    const network = new Network(simulator, options.network);
+    const cluster = new Cluster(simulator, network, {
+      keepsNodeIds,
+      seedsMax,
+      limits,
+      disks: DISKS,
+    });
+    super(cluster, processes, (run) => {
+      const server = new Server(run, processes, "all");
+      const keyspace = new Keyspace(server.meshWithoutUsers, { sessionAcks: "all" }, run);
+      return { server, keyspace };
+    });
     this.#simulator = simulator;
     this.#processes = processes;
-    this.random = simulator.fork();
-    this.network = new Network(simulator, options.network);
-    const settings = { keepsNodeIds, seedsMax, limits, disks: DISKS };
-    this.cluster = new Cluster(simulator, this.network, settings);
-    this.cluster.onEvent((run, event) => {
-      this.#servers.get(run)?.server.hear(event);
+    this.random = random;
+    this.network = network;
+    this.cluster = cluster;
+    cluster.onEvent((_, event) => {
       if (event.type === "end-inferred") this.count(`inferred ends, ${event.outcome}`);
-    });
-  }
-
-  runFor(durationMs: Millis): Promise<void> {
-    return this.#processes.runFor(durationMs, () => {
-      for (const run of this.cluster.runs()) this.#serverOn(run).server.deliverEvents();
     });
   }
 
@@ -193,7 +198,7 @@ export class Site {
     let answer: Promise<T> | undefined;
     let isSettled = false;
     this.#processes.after(run, 0, () => {
-      answer = act(this.#serverOn(run).keyspace);
+      answer = act(this.on(run).keyspace);
       void Promise.allSettled([answer]).then(() => (isSettled = true));
     });
     for (let waitedMs = 0; !isSettled; waitedMs += 5) {
@@ -201,16 +206,5 @@ export class Site {
       await this.runFor(5);
     }
     return answer as Promise<T>;
-  }
-
-  #serverOn(run: NodeRun): { server: Server; keyspace: Keyspace } {
-    let started = this.#servers.get(run);
-    if (!started) {
-      const server = new Server(run, this.#processes, "all");
-      const clock = { wallMs: () => run.wallMs(), elapsedMs: () => run.elapsedMs() };
-      const keyspace = new Keyspace(server.meshWithoutUsers, { sessionAcks: "all" }, clock);
-      this.#servers.set(run, (started = { server, keyspace }));
-    }
-    return started;
   }
 }
