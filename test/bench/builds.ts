@@ -1,5 +1,5 @@
 /** The checkout that is measured: this one, or another that has been built. */
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Library from "session-mesh";
@@ -9,12 +9,9 @@ import type * as Lmdb from "session-mesh/lmdb";
 
 /** Node's arguments for its sidecar, as its packages start it on a large machine. */
 export function sidecarOf(checkout: string): string[] {
-  const launcher = join(checkout, "scripts/launcher.sh");
-  const text = existsSync(launcher) ? readFileSync(launcher, "utf8") : "";
-  const young = text.match(/--max-semi-space-size=\d+/) ?? [];
-  // Up to 0.19, the command was in the sidecar's folder.
-  const folder = existsSync(join(checkout, "apps/cli/package.json")) ? "apps/cli" : "apps/sidecar";
-  return [...young, join(checkout, folder, "dist/main.js")];
+  const launcher = readFileSync(join(checkout, "scripts/launcher.sh"), "utf8");
+  const young = launcher.match(/--max-semi-space-size=\d+/) ?? [];
+  return [...young, join(checkout, "apps/cli/dist/main.js")];
 }
 
 /** The sources of its Tomcat manager. */

@@ -1,15 +1,15 @@
 /** Programs of this folder as processes that answer messages. */
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
-import { fileURLToPath } from "node:url";
 import { nextMessage } from "@session-mesh/rig";
 
 /** It ends when its parent disconnects. */
 export class Child {
   readonly #process: ChildProcess;
 
-  constructor(script: string, ...args: readonly string[]) {
-    this.#process = fork(fileURLToPath(new URL(`./${script}.ts`, import.meta.url)), args);
+  constructor(script: string, args: readonly string[], nodeFlags: readonly string[] = []) {
+    const execArgv = [...process.execArgv, ...nodeFlags];
+    this.#process = fork(new URL(`./${script}.ts`, import.meta.url), args, { execArgv });
   }
 
   get pid(): number {

@@ -28,7 +28,7 @@ async function withShops(
   const started: Child[] = [];
   const scrapers: (() => void)[] = [];
   const start = async (name: string, all: Settings[], stores: number[] = []): Promise<Shop> => {
-    const apps = all.map((settings) => new Child("site-app", JSON.stringify(settings)));
+    const apps = all.map((settings) => new Child("site-app", [JSON.stringify(settings)]));
     started.push(...apps);
     const addresses = await Promise.all(apps.map((app) => app.said<AddressInfo>()));
     const ports = addresses.map(({ port }) => port);
@@ -106,7 +106,7 @@ export function listBench(share: number, peer: Peer): Promise<Result[]> {
 }
 
 const YOUNG_USERS = 20;
-const YOUNG_TURNS = 5;
+const YOUNG_ROUNDS = 5;
 
 /** What survives the minor collections of small writes. A request that has ended should not. */
 export function youngBench(clicks: number, peer: Peer): Promise<Result[]> {
@@ -121,8 +121,8 @@ export function youngBench(clicks: number, peer: Peer): Promise<Result[]> {
       await collected(shop);
     }
     const before = shops.map(({ site }) => site.cpuMicros());
-    for (let turn = 0; turn < YOUNG_TURNS; turn++) {
-      for (const shop of shops) await write(shop, clicks / YOUNG_TURNS);
+    for (let round = 0; round < YOUNG_ROUNDS; round++) {
+      for (const shop of shops) await write(shop, clicks / YOUNG_ROUNDS);
     }
     const micros = shops.map(({ site }, at) => (site.cpuMicros() - before[at]!) / clicks);
     const all = await Promise.all(shops.map(collected));

@@ -1,11 +1,11 @@
 /** How long a new visitor waits on a node that crawlers have filled, while it ends their sessions. */
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import { setImmediate as turn } from "node:timers/promises";
+import { setImmediate as nextIteration } from "node:timers/promises";
 import { createTestCluster } from "session-mesh/testing";
 import { atMost, type Result } from "./result.js";
 
 const DAY_MS = 86_400_000;
-const SESSIONS_A_TURN = 500;
+const SESSIONS_PER_ITERATION = 500;
 const VISITORS = 20_000;
 const AIM = { name: "the aim", value: 50 };
 
@@ -29,7 +29,7 @@ export async function fullBench(sessionsMax: number): Promise<Result[]> {
       const { user, system } = process.cpuUsage(before);
       longestMs = Math.max(longestMs, performance.now() - startMs);
       longestCpuMs = Math.max(longestCpuMs, (user + system) / 1e3);
-      await turn();
+      await nextIteration();
     }
     delay.disable();
     const figures = {
@@ -44,7 +44,7 @@ export async function fullBench(sessionsMax: number): Promise<Result[]> {
   try {
     for (let count = 0; count < sessionsMax; count++) {
       visit();
-      if (count % SESSIONS_A_TURN === 0) await turn();
+      if (count % SESSIONS_PER_ITERATION === 0) await nextIteration();
     }
     const refusing = await measure("none a day old", "full");
     await cluster.clock.advance(2 * DAY_MS);

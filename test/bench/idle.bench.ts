@@ -1,6 +1,6 @@
 /** The processor time of a node that has a peer and no traffic, beside Redis. */
 import { setTimeout as pause } from "node:timers/promises";
-import { commandText, Lines } from "./lines.js";
+import { Lines, setRequest } from "./lines.js";
 import { startNodes } from "./nodes.js";
 import type { RedisServer } from "../kit/sidecars/redis.js";
 import { informative, type Result } from "./result.js";
@@ -22,10 +22,7 @@ export async function idleBench(
   const lines = await Lines.open(pair.port, 8, AUTH);
   try {
     const textOf = (at: number): string => String(at).padEnd(SESSION_BYTES);
-    await lines.send(sessions, (at) => ({
-      text: commandText("SET", `sess:${at}`, textOf(at), "EX", "1800"),
-      reply: /^\+OK\r\n$/,
-    }));
+    await lines.send(sessions, (at) => setRequest(`sess:${at}`, textOf(at)));
     await flatOut(8, sessions, (at) => {
       const session = nodes.mesh.sessions.create();
       session.value["text"] = textOf(at);

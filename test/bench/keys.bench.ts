@@ -23,9 +23,9 @@ import { cpuMicrosOf, SETTLE_MS } from "./workload.js";
 
 const CLIENTS = 20;
 const ROUNDS = 3;
-/** Many short turns, because the speed of a virtual machine changes from second to second. */
+/** Many short rounds, because the speed of a virtual machine changes from second to second. */
 const LATENCY_ROUNDS = 15;
-const LATENCY_TURN_MS = 120;
+const LATENCY_ROUND_MS = 120;
 const VALUE_BYTES = 300;
 const VALUE = /^\$300\r\n[^]{302}$/;
 
@@ -41,8 +41,8 @@ interface Side {
 
 interface Workload {
   readonly name: string;
-  readonly writeShare: number;
-  /** How many requests a turn under load has. */
+  readonly isWrite: boolean;
+  /** How many requests a round under load has. */
   readonly count: number;
 }
 
@@ -53,27 +53,20 @@ interface Site {
   own<T extends { stop(): Promise<void> }>(started: T): T;
 }
 
-const keys = (sessions: number): Workload[] => [
-  { name: "sidecar, GET", writeShare: 0, count: Math.ceil(sessions / 3) },
-  { name: "sidecar, SET with EX", writeShare: 1, count: Math.ceil(sessions / 3) },
-];
-
-export function keysBench(sessions: number): Promise<Result[]> {
-  return measure(sessions, keys(sessions), [keysInSidecars, keysInRedis(false), keysInRedis(true)]);
-}
-
-async function measure(
-  sessions: number,
-  workloads: readonly Workload[],
-  starts: readonly ((site: Site) => Promise<Side>)[],
-): Promise<Result[]> {
+export async function keysBench(sessions: number): Promise<Result[]> {
+  const count = Math.ceil(sessions / 3);
+  const workloads: Workload[] = [
+    { name: "sidecar, GET", isWrite: false, count },
+    { name: "sidecar, SET with EX", isWrite: true, count },
+  ];
   const network = new Network();
   const owned: { stop(): Promise<void> }[] = [];
   const own: Site["own"] = (started) => (owned.push(started), started);
   const sides: Side[] = [];
   try {
     const site: Site = { sessions, route: (port) => network.to(port), own };
-    for (const start of starts) sides.push(await start(site));
+    sides.push(await keysInSidecars(site));
+    for (const waits of [false, true]) sides.push(await keysInRedis(site, waits));
     // Lets V8 compile the code that is measured.
     for (const workload of workloads) await processorMicros(sides, workload, 1);
     await pause(SETTLE_MS);
@@ -104,19 +97,14 @@ async function measure(
   }
 }
 
-const draw =
-  (side: Side, { writeShare }: Workload) =>
-  () =>
-    side.request(Math.random() < writeShare);
-
-async function latenciesMs(sides: readonly Side[], workload: Workload): Promise<number[]> {
-  const turns = sides.map((): number[] => []);
+async function latenciesMs(sides: readonly Side[], { isWrite }: Workload): Promise<number[]> {
+  const rounds = sides.map((): number[] => []);
   for (let round = 0; round < LATENCY_ROUNDS; round++) {
     for (const [at, side] of sides.entries()) {
-      turns[at]!.push(await side.lines.latencyMs(draw(side, workload), LATENCY_TURN_MS));
+      rounds[at]!.push(await side.lines.latencyMs(() => side.request(isWrite), LATENCY_ROUND_MS));
     }
   }
-  return turns.map(median);
+  return rounds.map(median);
 }
 
 /** Of all servers, with the work that they put off until after their replies. */
@@ -127,7 +115,8 @@ async function processorMicros(
 ): Promise<number[]> {
   const before = sides.map(({ pids }) => cpuMicrosOf(pids));
   for (let round = 0; round < rounds; round++) {
-    for (const side of sides) await side.lines.send(workload.count, draw(side, workload));
+    for (const side of sides)
+      await side.lines.send(workload.count, () => side.request(workload.isWrite));
   }
   await pause(SETTLE_MS);
   return sides.map(({ pids }, at) => (cpuMicrosOf(pids) - before[at]!) / rounds / workload.count);
@@ -170,21 +159,19 @@ async function keysInSidecars(site: Site): Promise<Side> {
   return { name: "session-mesh", pids, lines, request, leaveNetwork: () => untilLinked(port) };
 }
 
-function keysInRedis(waits: boolean): (site: Site) => Promise<Side> {
-  return async (site) => {
-    const redis = await redisOf(site, waits);
-    const lines = await Lines.open(await site.route(redis.port), CLIENTS);
-    const side: Side = {
-      name: redis.name,
-      pids: redis.pids,
-      lines,
-      request: await keysOf(site, lines, waits),
-      leaveNetwork: async () => {
-        await redis.leaveNetwork();
-        lines.close();
-        side.lines = await Lines.open(redis.port, CLIENTS);
-      },
-    };
-    return side;
+async function keysInRedis(site: Site, waits: boolean): Promise<Side> {
+  const redis = await redisOf(site, waits);
+  const lines = await Lines.open(await site.route(redis.port), CLIENTS);
+  const side: Side = {
+    name: redis.name,
+    pids: redis.pids,
+    lines,
+    request: await keysOf(site, lines, waits),
+    leaveNetwork: async () => {
+      await redis.leaveNetwork();
+      lines.close();
+      side.lines = await Lines.open(redis.port, CLIENTS);
+    },
   };
+  return side;
 }

@@ -54,7 +54,7 @@ const LOADS = [
   fullNode(20_000),
 ];
 
-/** In turns with the checkout `other`. */
+/** Alternates with the checkout `other`. */
 export async function largeKeysBench(other: string): Promise<Result[]> {
   const results: Result[] = [];
   for (const load of LOADS) {

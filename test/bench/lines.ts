@@ -16,6 +16,11 @@ export function commandText(...args: readonly string[]): string {
   return `*${args.length}\r\n${args.map((arg) => `$${arg.length}\r\n${arg}\r\n`).join("")}`;
 }
 
+/** Stores a session for half an hour. */
+export function setRequest(key: string, value: string): Request {
+  return { text: commandText("SET", key, value, "EX", "1800"), reply: /^\+OK\r\n$/ };
+}
+
 /** Connections with one request at a time on each. */
 export class Lines {
   readonly #lines: readonly Line[];

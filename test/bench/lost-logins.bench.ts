@@ -14,7 +14,7 @@ const SECOND_CLICK_MS_MAX = 400;
 const CLIENT_ROUND_TRIP_MS = 30;
 const PEER_ROUND_TRIP_MS = 2;
 const USERS_AT_ONCE = 2;
-const LOGINS_PER_TURN = 10;
+const LOGINS_PER_ROUND = 10;
 
 /** Of 100 logins, so many more than on the plain server may be lost. */
 const MORE_LOST_MAX = 5;
@@ -43,12 +43,12 @@ export async function lostLoginsBench(logins: number): Promise<Result[]> {
     const plain = [(await site.start(plainJar, 0, properties)).url];
     const apps = await site.startBoth(await builder.build(BOOT_4), () => properties);
     const urls = apps.map(({ url }) => url);
-    for (const each of [plain, urls]) await countLost(each, ROWS[0]!, 0, 4 * LOGINS_PER_TURN);
+    for (const each of [plain, urls]) await countLost(each, ROWS[0]!, 0, 4 * LOGINS_PER_ROUND);
     const results: Result[] = [];
     for (const row of ROWS) {
       let [ours, theirs] = [0, 0];
-      for (let first = 0; first < logins; first += LOGINS_PER_TURN) {
-        const end = Math.min(logins, first + LOGINS_PER_TURN);
+      for (let first = 0; first < logins; first += LOGINS_PER_ROUND) {
+        const end = Math.min(logins, first + LOGINS_PER_ROUND);
         ours += await countLost(row.isSticky ? urls.slice(0, 1) : urls, row, first, end);
         theirs += await countLost(plain, row, first, end);
       }

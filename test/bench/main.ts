@@ -8,7 +8,6 @@ import { cartsBench } from "./carts.bench.js";
 import { collectionsBench } from "./collections.bench.js";
 import { eventsBench } from "./events.bench.js";
 import { type Column, COLUMNS } from "./events/columns.js";
-import { expiryBench } from "./expiry.bench.js";
 import { fullBench } from "./full.bench.js";
 import { expressEventsBench } from "./express-events.bench.js";
 import { expressBench, listBench, youngBench } from "./express.bench.js";
@@ -27,8 +26,6 @@ import { printResults, type Result } from "./result.js";
 import { loadRuns, notesOf, saveRun } from "./runs.js";
 import { saveBench } from "./save.bench.js";
 import { DEFAULT_SCALE, type Scale, scaleBench } from "./scale.bench.js";
-import { scrapeBench } from "./scrape.bench.js";
-import { usersBench } from "./users.bench.js";
 import { scrubBench } from "./scrub.bench.js";
 import { captionOf, SECTIONS, withSection } from "./sections.js";
 import { commandsAgainst, commandsBench } from "./sidecar.bench.js";
@@ -71,13 +68,10 @@ const benches: Record<string, Part> = {
   memory: memoryBench,
   sizes: sizesBench,
   carts: () => cartsBench(sized(40)),
-  scrape: () => scrapeBench(scale.sessions, ROOT),
-  users: () => usersBench(scale.sessions, ROOT),
   young: async (redis) => (redis ? youngBench(sized(10_000), redis) : []),
   reads: async (redis) => (redis ? readsBench(scale.sessions, ROOT, redis) : []),
   login: async (redis) => (redis ? loginBench(redis) : []),
   commands: async (redis) => (redis ? commandsBench(scale.sessions) : []),
-  expiry: () => expiryBench(scale.sessions),
   full: () => fullBench(scale.sessions),
   save: () => saveBench(scale.sessions, ROOT),
   scrub: async () => scrubBench(scale.sessions),
@@ -97,7 +91,6 @@ const comparisons: Record<string, (other: string) => Promise<Result[]>> = {
   "memory-peak": (other) => memoryPeakBench(sized(20_000), other),
   "large-keys": largeKeysBench,
   save: oneByOne((checkout) => saveBench(scale.sessions, checkout)),
-  scrape: oneByOne((checkout) => scrapeBench(scale.sessions, checkout)),
   transfer: oneByOne((checkout) => transferBench(sized(20_000), checkout)),
   scale: oneByOne((checkout) => scaleBench(scale, checkout)),
 };
@@ -141,9 +134,8 @@ const HELP = `npm run bench -- [--only NAME]... [--brief] [--sessions N] [--visi
   --only NAME    one part, or several; without it those of the manual, which take about three hours;
                  "events" stands for all parts whose names begin so
   --brief        one run of the parts ${BRIEF.join(" and ")}, which takes about 10 minutes
-  --sessions N   the size of reads, commands, expiry, full, save, scrape, users and scale
-                 (${DEFAULT_SCALE.sessions}); the others, except login, memory, sizes and large-keys,
-                 grow and shrink with it
+  --sessions N   the size of reads, commands, full, save and scale (${DEFAULT_SCALE.sessions});
+                 the others, except login, memory, sizes and large-keys, grow and shrink with it
   --visits N     how many visits the returning node of "scale" gets in a second (${DEFAULT_SCALE.visits})
   --seconds N    how long tomcat, spring and express measure pages that mostly read (${SECONDS});
                  their other phases, tomcat-peak and idle grow and shrink with it

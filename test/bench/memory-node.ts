@@ -2,6 +2,7 @@
  * A node of which only the memory is of interest: `memory-node PORT COUNT [SEED]`. Without a seed it
  * waits until it holds as many sessions as a peer pushes to it; with one it creates them.
  */
+import { setTimeout as pause } from "node:timers/promises";
 import { createMesh } from "session-mesh";
 import type { MemoryReport } from "./memory.bench.js";
 import { sampleSession } from "./workload.js";
@@ -48,8 +49,4 @@ function memory(): { usedBytes: number; residentBytes: number } {
   // Array buffers are part of what is external.
   const { heapUsed, external, rss } = process.memoryUsage();
   return { usedBytes: heapUsed + external, residentBytes: rss };
-}
-
-function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }

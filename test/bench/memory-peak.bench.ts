@@ -3,7 +3,7 @@ import { memoryOf } from "@session-mesh/rig";
 import { BUILT } from "../kit/sidecars/sidecars.js";
 import { ROOT } from "../kit/sources.js";
 import { sidecarOf } from "./builds.js";
-import { commandText, Lines } from "./lines.js";
+import { Lines, setRequest } from "./lines.js";
 import { informative, type Result } from "./result.js";
 import { AS_INIT, AUTH, startPair } from "./set-ups.js";
 
@@ -43,11 +43,9 @@ async function peakMebibytes(program: readonly string[], { keys, bytes }: Load):
   const pair = await startPair(AS_INIT, { program });
   const lines = await Lines.open(pair.port, CLIENTS, AUTH);
   try {
-    await lines.send(keys * WRITES_PER_KEY, (index) => {
-      const value = String(index).padEnd(bytes, "{}");
-      const text = commandText("SET", `sess:${index % keys}`, value, "EX", "1800");
-      return { text, reply: /^\+OK\r\n$/ };
-    });
+    await lines.send(keys * WRITES_PER_KEY, (index) =>
+      setRequest(`sess:${index % keys}`, String(index).padEnd(bytes, "{}")),
+    );
     return Math.max(...pair.pids.map((pid) => memoryOf(pid, "VmHWM"))) / 2 ** 20;
   } finally {
     lines.close();

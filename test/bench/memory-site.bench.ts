@@ -1,7 +1,7 @@
 /** The highest resident memory of a sidecar with an ordinary site's sessions, beside Redis. */
 import { setTimeout as pause } from "node:timers/promises";
 import { memoryOf } from "@session-mesh/rig";
-import { commandText, Lines, type Request } from "./lines.js";
+import { Lines, type Request, setRequest } from "./lines.js";
 import { informative, type Result } from "./result.js";
 import { AS_INIT, AUTH, PASSWORD, startPair, startPlainRedis, type Store } from "./set-ups.js";
 
@@ -43,8 +43,7 @@ async function peakMebibytes(store: Store, site: Site, seconds: number): Promise
   let count = 0;
   const write = (): Request => {
     const key = `sess:${(count * STRIDE) % site.sessions}`;
-    const value = String(count++).padEnd(site.bytes, "{}");
-    return { text: commandText("SET", key, value, "EX", "1800"), reply: /^\+OK\r\n$/ };
+    return setRequest(key, String(count++).padEnd(site.bytes, "{}"));
   };
   try {
     await lines.send(site.sessions, write);

@@ -5,15 +5,13 @@
  * Each is a process of its own, measured before and after, each time after a full collection: what is
  * in use (heap and buffers), and what the system gave (resident), which has garbage's room in it too.
  */
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import { freePort, memoryOf } from "@session-mesh/rig";
 import { RedisStore } from "connect-redis";
 import type { SessionData } from "express-session";
 import { createClient } from "redis";
 import type { RedisServer } from "../kit/sidecars/redis.js";
+import { Child } from "./children.js";
 import { atMost, informative, type Result } from "./result.js";
 import { AS_INIT, startPair } from "./set-ups.js";
 import { sampleSession } from "./workload.js";
@@ -73,28 +71,17 @@ async function measureIdleSidecar(): Promise<number> {
 }
 
 async function measureNodes(): Promise<{ receiver: MemoryReport; origin: MemoryReport }> {
-  const port = String(await freePort());
-  const receiver = start([port, String(SESSIONS)]);
-  await once(receiver, "message");
-  const origin = start([String(await freePort()), String(SESSIONS), `127.0.0.1:${port}`]);
-  await once(origin, "message");
-  const reports = await Promise.all([reportOf(receiver), reportOf(origin)]);
-  for (const node of [origin, receiver]) {
-    const exit = once(node, "exit");
-    node.disconnect();
-    await exit;
-  }
-  return { receiver: reports[0], origin: reports[1] };
-}
-
-function start(args: readonly string[]): ChildProcess {
-  const script = fileURLToPath(new URL("./memory-node.ts", import.meta.url));
-  return fork(script, args, { execArgv: [...process.execArgv, "--expose-gc"] });
-}
-
-async function reportOf(node: ChildProcess): Promise<MemoryReport> {
-  const [report] = (await once(node, "message")) as [MemoryReport];
-  return report;
+  const start = async (port: number, ...seed: string[]): Promise<Child> => {
+    const args = [String(port), String(SESSIONS), ...seed];
+    const node = new Child("memory-node", args, ["--expose-gc"]);
+    await node.said();
+    return node;
+  };
+  const port = await freePort();
+  const nodes = [await start(port), await start(await freePort(), `127.0.0.1:${port}`)];
+  const [receiver, origin] = await Promise.all(nodes.map((node) => node.said<MemoryReport>()));
+  for (const node of nodes.toReversed()) await node.stop();
+  return { receiver: receiver!, origin: origin! };
 }
 
 /** What Redis takes for each of as many sessions, as connect-redis stores them. */

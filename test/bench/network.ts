@@ -15,7 +15,7 @@ export class Network {
 
   /** A port that leads to `port` over the network. */
   async to(port: number): Promise<number> {
-    const relay = new Child("relay-process", String(port));
+    const relay = new Child("relay-process", [String(port)]);
     this.#relays.push(relay);
     const own = await relay.said<number>();
     await relay.ask(this.#holdMs);

@@ -20,7 +20,7 @@ export async function startNodes(count: number, secret?: string): Promise<Nodes>
   const options = { listen: { host: "127.0.0.1", port: 0 }, ...(secret && { secret }) };
   const mesh = await createMesh({ ...options, node: "here", log: () => {} });
   const ofPeer = JSON.stringify({ ...options, seeds: [mesh.address] });
-  const peers = Array.from({ length: count - 1 }, () => new Child("peer-node", ofPeer));
+  const peers = Array.from({ length: count - 1 }, () => new Child("peer-node", [ofPeer]));
   const shrinkTo = async (left: number): Promise<void> => {
     await Promise.all(peers.splice(left - 1).map((peer) => peer.stop()));
   };

@@ -8,8 +8,8 @@ import { cpuMicrosOf, SETTLE_MS } from "./workload.js";
 
 const CLIENTS = 50;
 const SESSIONS = 1_000;
-const TURNS = 10;
-const LATENCY_TURN_MS = 200;
+const ROUNDS = 10;
+const LATENCY_ROUND_MS = 200;
 const SAVED = /^\*\d+\r\n\$9\r\ncommitted\r\n[^]*\r\n:1\r\n:0\r\n[^]*\$\d+\r\n.*\r\n$/;
 const ATTRIBUTES = Array.from({ length: 10 }, (_, at) => [`a${at}`, "x".repeat(1_000)]);
 
@@ -31,23 +31,23 @@ export async function saveBench(saves: number, checkout: string): Promise<Result
   const next = (): Request =>
     save(Math.floor(Math.random() * SESSIONS), "update", [["n", String(++count).padEnd(80)]]);
   try {
-    const savesPerTurn = Math.ceil(saves / TURNS);
+    const savesPerRound = Math.ceil(saves / ROUNDS);
     for (const lines of clients) {
       await lines.send(SESSIONS, (session) => save(session, "create", ATTRIBUTES));
-      await lines.send(savesPerTurn, next);
+      await lines.send(savesPerRound, next);
     }
     const before = pairs.map(({ pids }) => cpuMicrosOf(pids));
-    for (let turn = 0; turn < TURNS; turn++) {
-      for (const lines of clients) await lines.send(savesPerTurn, next);
+    for (let round = 0; round < ROUNDS; round++) {
+      for (const lines of clients) await lines.send(savesPerRound, next);
     }
     await pause(SETTLE_MS);
     const micros = pairs.map(
-      ({ pids }, at) => (cpuMicrosOf(pids) - before[at]!) / TURNS / savesPerTurn,
+      ({ pids }, at) => (cpuMicrosOf(pids) - before[at]!) / ROUNDS / savesPerRound,
     );
     const latencies = clients.map((): number[] => []);
-    for (let turn = 0; turn < TURNS; turn++) {
+    for (let round = 0; round < ROUNDS; round++) {
       for (const [at, lines] of clients.entries()) {
-        latencies[at]!.push(await lines.latencyMs(next, LATENCY_TURN_MS));
+        latencies[at]!.push(await lines.latencyMs(next, LATENCY_ROUND_MS));
       }
     }
     return [row("processor time", "µs", micros), row("latency", "ms", latencies.map(median))];

@@ -1,6 +1,6 @@
 /** A node with users, for scale.bench.ts: `scale-node SETTINGS`. It answers each order with what it saw. */
 import { createHistogram, monitorEventLoopDelay } from "node:perf_hooks";
-import { setImmediate as nextTurn, setTimeout as delay } from "node:timers/promises";
+import { setImmediate as nextIteration, setTimeout as delay } from "node:timers/promises";
 import { libraryOf, lmdbOf } from "./builds.js";
 import { sampleSession } from "./workload.js";
 
@@ -47,7 +47,7 @@ export interface Watched {
 }
 
 const WRITING_SHARE = 0.1;
-const CREATED_PER_TURN = 50;
+const CREATED_PER_ITERATION = 50;
 const RESOLUTION_MS = 5;
 const REST_MS = 12_000;
 const COLD_MS = 5_000;
@@ -101,7 +101,7 @@ async function create({ from, to, endAtMs }: Extract<Order, { kind: "create" }>)
     session.value = sampleSession();
     const { status } = session.write({ acks: 0 });
     if (status !== "committed") throw new Error(`session ${index} was not created: ${status}`);
-    if (index % CREATED_PER_TURN === 0) await nextTurn();
+    if (index % CREATED_PER_ITERATION === 0) await nextIteration();
   }
 }
 

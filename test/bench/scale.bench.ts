@@ -2,14 +2,10 @@
  * A restart at peak: two nodes with many sessions and users on both. One comes back with an old disk,
  * then with an empty one, and then a tenth of the sessions expires. Every node is a process of its own.
  */
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
-import { freePort } from "@session-mesh/rig";
+import { freePort, scratchDirectory } from "@session-mesh/rig";
+import { Child } from "./children.js";
 import { atMost, atMostTimes, informative, type Result } from "./result.js";
 import type { Order, Settings, Watched } from "./scale-node.js";
 
@@ -32,49 +28,24 @@ const CREATION_MS = 0.5;
 const POLL_MS = 100;
 const GIVE_UP_MS = 600_000;
 
-class Node {
-  readonly #child: ChildProcess;
-
-  private constructor(child: ChildProcess) {
-    this.#child = child;
-  }
-
+class Node extends Child {
   static async start(settings: Omit<Settings, "clockMarginMs">): Promise<Node> {
-    const script = fileURLToPath(new URL("./scale-node.ts", import.meta.url));
     const all: Settings = { ...settings, clockMarginMs: CLOCK_MARGIN_MS };
-    const node = new Node(fork(script, [JSON.stringify(all)]));
-    await node.#answer();
+    const node = new Node("scale-node", [JSON.stringify(all)]);
+    await node.said();
     return node;
   }
 
-  ask(order: Order): Promise<Watched> {
-    this.#child.send(order);
-    return this.#answer();
+  order(order: Order): Promise<Watched> {
+    return this.ask(order);
   }
 
   async until(isMet: (watched: Watched) => boolean): Promise<Watched> {
     for (const untilMs = Date.now() + GIVE_UP_MS; Date.now() < untilMs; await delay(POLL_MS)) {
-      const watched = await this.ask({ kind: "look" });
+      const watched = await this.order({ kind: "look" });
       if (isMet(watched)) return watched;
     }
     throw new Error(`a node did not get there within ${GIVE_UP_MS / 1_000} s`);
-  }
-
-  async stop(): Promise<void> {
-    if (!this.#child.connected) return;
-    const exited = once(this.#child, "exit");
-    this.#child.disconnect();
-    await exited;
-  }
-
-  #answer(): Promise<Watched> {
-    return new Promise((resolve, reject) => {
-      const ended = (): void => reject(new Error("a node has ended"));
-      this.#child.once("exit", ended).once("message", (watched) => {
-        this.#child.off("exit", ended);
-        resolve(watched as Watched);
-      });
-    });
   }
 }
 
@@ -83,7 +54,7 @@ export async function scaleBench(
   { sessions: count, visits }: Scale,
   checkout: string,
 ): Promise<Result[]> {
-  const directory = await mkdtemp(join(tmpdir(), "session-mesh-bench-"));
+  const { path: directory, remove } = scratchDirectory();
   const [port, otherPort] = [await freePort(), await freePort()];
   const nodes: Node[] = [];
   const start = async (settings: Partial<Settings>): Promise<Node> => {
@@ -94,12 +65,12 @@ export async function scaleBench(
   try {
     const stays = await start({ port, seeds: [] });
     const oldCount = Math.min(OLD_DISK_SESSIONS, count);
-    await stays.ask({ kind: "create", from: 0, to: oldCount });
+    await stays.order({ kind: "create", from: 0, to: oldCount });
     const first = await start({ dataDir: join(directory, "old") });
     await first.until(({ held }) => held >= oldCount);
     await first.stop();
-    await stays.ask({ kind: "create", from: oldCount, to: count });
-    await stays.ask({ kind: "visit", perSecond: visits / 5 });
+    await stays.order({ kind: "create", from: oldCount, to: count });
+    await stays.order({ kind: "visit", perSecond: visits / 5 });
 
     const results: Result[] = [];
     for (const [row, dataDir] of [
@@ -108,7 +79,7 @@ export async function scaleBench(
     ] as const) {
       console.warn(`  a node returns ${row} …`);
       await nodes.at(-1)?.stop();
-      await stays.ask({ kind: "watch" });
+      await stays.order({ kind: "watch" });
       const returns = await start({ visitsPerSecond: visits, dataDir });
       results.push(...(await comeBack(`a node returns ${row}`, stays, returns, count)));
     }
@@ -116,14 +87,14 @@ export async function scaleBench(
     return [...results, ...(await expire(stays, nodes.at(-1) as Node, count))];
   } finally {
     for (const node of nodes) await node.stop();
-    await rm(directory, { recursive: true, force: true });
+    remove();
   }
 }
 
 async function comeBack(row: string, stays: Node, returns: Node, count: number): Promise<Result[]> {
   const joined = await returns.until(({ isReady, held }) => isReady && held >= count);
-  const stayed = await stays.ask({ kind: "look" });
-  const atRest = await returns.ask({ kind: "rest" });
+  const stayed = await stays.order({ kind: "look" });
+  const atRest = await returns.order({ kind: "rest" });
   return [
     limit(`${row}: complete after`, "s", joined.watchedMs / 1_000, 30),
     ...figuresOf(row, stayed, joined),
@@ -140,13 +111,16 @@ async function comeBack(row: string, stays: Node, returns: Node, count: number):
 async function expire(stays: Node, other: Node, count: number): Promise<Result[]> {
   const added = Math.ceil(count / 10);
   const endAtMs = Date.now() + 2_000 + added * CREATION_MS;
-  await stays.ask({ kind: "create", from: count, to: count + added, endAtMs });
+  await stays.order({ kind: "create", from: count, to: count + added, endAtMs });
   await other.until(({ held }) => held >= count + added || Date.now() > endAtMs);
   const droppableAtMs = Math.max(Date.now(), endAtMs + CLOCK_MARGIN_MS);
   await delay(droppableAtMs - Date.now());
-  for (const node of [stays, other]) await node.ask({ kind: "watch" });
+  for (const node of [stays, other]) await node.order({ kind: "watch" });
   for (const node of [stays, other]) await node.until(({ held }) => held <= count);
-  const [stayed, joined] = [await stays.ask({ kind: "look" }), await other.ask({ kind: "look" })];
+  const [stayed, joined] = [
+    await stays.order({ kind: "look" }),
+    await other.order({ kind: "look" }),
+  ];
   const row = `${added.toLocaleString("en")} sessions expire`;
   const goneS = (Date.now() - droppableAtMs) / 1_000;
   return [limit(`${row}: gone after`, "s", goneS, 30), ...figuresOf(row, stayed, joined)];

@@ -2,11 +2,11 @@
 
 const INTERVAL_MS = 15_000;
 
-export async function scrape(admin: string): Promise<string> {
+async function scrape(admin: string): Promise<void> {
   const signal = AbortSignal.timeout(INTERVAL_MS);
   const response = await fetch(new URL("/metrics", admin), { signal });
   if (!response.ok) throw new Error(`/metrics answers ${response.status}`);
-  return response.text();
+  await response.text();
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Two sidecars: the processor time of SET and DEL. */
 import { setTimeout as pause } from "node:timers/promises";
 import { sidecarOf } from "./builds.js";
-import { commandText, Lines, type Request } from "./lines.js";
+import { commandText, Lines, type Request, setRequest } from "./lines.js";
 import { informative, type Result } from "./result.js";
 import {
   AS_INIT,
@@ -15,19 +15,14 @@ import {
 import { cpuMicrosOf, SETTLE_MS } from "./workload.js";
 
 const CLIENTS = 50;
-const TURNS = 10;
-/** A turn has this share of the keys that `--sessions` names. */
-const TURN_SHARE = 0.02;
-
-const set = (key: string, value: string): Request => ({
-  text: commandText("SET", key, value.repeat(300), "EX", "1800"),
-  reply: /^\+OK\r\n$/,
-});
+const ROUNDS = 10;
+/** A round has this share of the keys that `--sessions` names. */
+const ROUND_SHARE = 0.02;
 
 /** Each works on the keys that the one before it has left. */
 const COMMANDS: Readonly<Record<string, (key: string) => Request>> = {
-  "SET of a new key": (key) => set(key, "a"),
-  "SET of an existing key": (key) => set(key, "b"),
+  "SET of a new key": (key) => setRequest(key, "a".repeat(300)),
+  "SET of an existing key": (key) => setRequest(key, "b".repeat(300)),
   DEL: (key) => ({ text: commandText("DEL", key), reply: /^:1\r\n$/ }),
 };
 
@@ -50,24 +45,24 @@ async function compare(
   peerName: string,
   keys: number,
 ): Promise<Result[]> {
-  const keysPerTurn = Math.ceil(keys * TURN_SHARE);
+  const keysPerRound = Math.ceil(keys * ROUND_SHARE);
   const stores = [ours, peer];
   const clients = await Promise.all(stores.map(({ port }) => Lines.open(port, CLIENTS, AUTH)));
-  const micros = async (command: (key: string) => Request, prefix: string, turns: number) => {
+  const micros = async (command: (key: string) => Request, prefix: string, rounds: number) => {
     const before = stores.map(({ pids }) => cpuMicrosOf(pids));
-    for (let turn = 0; turn < turns; turn++) {
+    for (let round = 0; round < rounds; round++) {
       for (const lines of clients) {
-        await lines.send(keysPerTurn, (index) => command(`${prefix}:${turn}:${index}`));
+        await lines.send(keysPerRound, (index) => command(`${prefix}:${round}:${index}`));
       }
     }
     await pause(SETTLE_MS);
-    return stores.map(({ pids }, at) => (cpuMicrosOf(pids) - before[at]!) / turns / keysPerTurn);
+    return stores.map(({ pids }, at) => (cpuMicrosOf(pids) - before[at]!) / rounds / keysPerRound);
   };
   try {
-    for (const command of Object.values(COMMANDS)) await micros(command, "warm-up", TURNS / 2);
+    for (const command of Object.values(COMMANDS)) await micros(command, "warm-up", ROUNDS / 2);
     const results: Result[] = [];
     for (const [name, command] of Object.entries(COMMANDS)) {
-      const [own = Number.NaN, value = Number.NaN] = await micros(command, "sess", TURNS);
+      const [own = Number.NaN, value = Number.NaN] = await micros(command, "sess", ROUNDS);
       results.push(informative({ name, unit: "µs", ours: own, peer: { name: peerName, value } }));
     }
     return results;

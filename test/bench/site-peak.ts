@@ -15,7 +15,7 @@ export const REST_MS = 11_000;
 
 type Figure = readonly [name: string, unit: string, value: number];
 
-/** Sticky users, who take turns. */
+/** Sticky users, who click one after another. */
 function clicksOf(site: Site, users: number, action: Action, first = 0): () => Promise<number> {
   let count = 0;
   return () => {
@@ -64,7 +64,7 @@ export async function compileWrites(site: Site, busyUsers: number): Promise<void
 }
 
 /**
- * Each step fills the machine, so the two sites take turns. They warm up by count: in equal time, the
+ * Each step fills the machine, so the two sites alternate. They warm up by count: in equal time, the
  * faster site would get many more clicks, and only its code would be compiled.
  */
 export class Peaks {

@@ -1,7 +1,7 @@
 /**
  * The traffic of a real site: each user clicks every 5 to 60 s, whether or not others are waiting.
  *
- * Renewals and leases depend on real time, so a site and its peer cannot take turns. Instead they
+ * Renewals and leases depend on real time, so a site and its peer cannot alternate. Instead they
  * get the same kind of traffic during the same minutes, and share any noise.
  *
  * Such traffic fills a journal in minutes, so most phases would by chance hold no checkpoint. The
@@ -16,12 +16,12 @@ import { flatOut } from "./workload.js";
 /** With more requests at once, the JVMs' compilers would hardly get to run. */
 const AT_ONCE = 3;
 
-/** Half of the users are sticky. The halves take turns, so that each has its own processor time. */
+/** Half of the users are sticky. The halves alternate, so that each has its own processor time. */
 const ROUTINGS = ["sticky", "not sticky"] as const;
 type Routing = (typeof ROUTINGS)[number];
-const TURN_MS = 5_000;
+const SLOT_MS = 5_000;
 const CALM_SECONDS_MAX = 20;
-const LOGINS_PER_TURN = 50;
+const LOGINS_PER_ROUND = 50;
 
 export interface Crowd {
   readonly users: number;
@@ -58,24 +58,24 @@ function click(site: Site, user: number, phase: Omit<Phase, "durationMs">): Prom
   return site.visit(user, server, action);
 }
 
-/** The clicks of each turn, in order. A click moves to the turn of its half, by 5 s at most. */
-function turnsOf({ users, durationMs }: Phase): { user: number; atMs: number }[][] {
-  const rounds = Math.ceil(durationMs / (2 * TURN_MS));
-  const turns = Array.from({ length: 2 * rounds }, (): { user: number; atMs: number }[] => []);
+/** The clicks of each slot, in order. A click moves to the slot of its half, by 5 s at most. */
+function slotsOf({ users, durationMs }: Phase): { user: number; atMs: number }[][] {
+  const rounds = Math.ceil(durationMs / (2 * SLOT_MS));
+  const slots = Array.from({ length: 2 * rounds }, (): { user: number; atMs: number }[] => []);
   for (let user = 0; user < users; user++) {
     // The users began long ago, so the rate is even from the start.
-    for (let atMs = -10 * thinkMs() - 60_000; atMs < 2 * TURN_MS * rounds; atMs += thinkMs()) {
-      const turn = 2 * Math.floor(atMs / (2 * TURN_MS)) + (user % 2);
-      turns[turn]?.push({ user, atMs: (atMs / 2) % TURN_MS });
+    for (let atMs = -10 * thinkMs() - 60_000; atMs < 2 * SLOT_MS * rounds; atMs += thinkMs()) {
+      const slot = 2 * Math.floor(atMs / (2 * SLOT_MS)) + (user % 2);
+      slots[slot]?.push({ user, atMs: (atMs / 2) % SLOT_MS });
     }
   }
-  return turns.map((clicks) => clicks.sort((a, b) => a.atMs - b.atMs));
+  return slots.map((clicks) => clicks.sort((a, b) => a.atMs - b.atMs));
 }
 
 /** Resolves with a sample for each routing. */
 async function play(site: Site, phase: Phase): Promise<Sample[]> {
   const samples = ROUTINGS.slice(0, phase.areAllSticky ? 1 : 2).map(newSample);
-  for (const [turn, clicks] of turnsOf(phase).entries()) {
+  for (const [slot, clicks] of slotsOf(phase).entries()) {
     const before = site.cpuMicros();
     const startMs = performance.now();
     const pages: Promise<number>[] = [];
@@ -83,11 +83,11 @@ async function play(site: Site, phase: Phase): Promise<Sample[]> {
       const earlyMs = startMs + atMs - performance.now();
       if (earlyMs > 0) await pause(earlyMs);
       const page = click(site, user, phase);
-      // A failure is thrown at the end of the turn.
+      // A failure is thrown at the end of the slot.
       page.catch(() => {});
       pages.push(page);
     }
-    const sample = samples[turn % samples.length]!;
+    const sample = samples[slot % samples.length]!;
     sample.latencies.push(...(await Promise.all(pages)));
     sample.cpuMicros += site.cpuMicros() - before;
   }
@@ -183,7 +183,7 @@ export async function compareSites(
   const { users, readingMs, writingMs } = plan;
   const reading = { ...plan, writeShare: 0.05, durationMs: readingMs };
   const writing = { ...plan, users: users / 2, writeShare: 1, durationMs: writingMs };
-  const settling = { ...reading, durationMs: 2 * TURN_MS };
+  const settling = { ...reading, durationMs: 2 * SLOT_MS };
   const sites = [site, ...peers];
   // Together, because the site whose sessions were used earlier would have to renew more of them.
   await Promise.all(sites.map((each) => each.logIn(users)));
@@ -195,7 +195,7 @@ export async function compareSites(
   return [...(await compare(site, peers, reading)), ...(await compare(site, peers, writing))];
 }
 
-/** About `count` new users from `first` on log in, one at a time. The sites take turns. */
+/** About `count` new users from `first` on log in, one at a time. The sites alternate. */
 export async function compareLogins(
   site: Site,
   peers: readonly Site[],
@@ -204,10 +204,10 @@ export async function compareLogins(
 ): Promise<Result[]> {
   const samples = new Map([site, ...peers].map((each) => [each, newSample()]));
   const logIn = async (): Promise<void> => {
-    for (let from = first; from < first + count; from += LOGINS_PER_TURN) {
+    for (let from = first; from < first + count; from += LOGINS_PER_ROUND) {
       for (const [each, sample] of samples) {
         const before = each.cpuMicros();
-        for (let user = from; user < from + LOGINS_PER_TURN; user++) {
+        for (let user = from; user < from + LOGINS_PER_ROUND; user++) {
           sample.latencies.push(await each.visit(user, homeOf(user), "login"));
         }
         sample.cpuMicros += each.cpuMicros() - before;

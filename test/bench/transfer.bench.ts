@@ -1,7 +1,7 @@
 /** How long the applications are stopped for `session-mesh import`, and for `export`. */
 import { Program } from "@session-mesh/rig";
 import { sidecarOf } from "./builds.js";
-import { commandText, Lines } from "./lines.js";
+import { Lines, setRequest } from "./lines.js";
 import { atMost, type Result } from "./result.js";
 import { AS_INIT, call, PASSWORD, startPair, startPlainRedis } from "./set-ups.js";
 
@@ -26,10 +26,7 @@ export async function transferBench(keys: number, checkout: string): Promise<Res
   };
   try {
     const lines = await Lines.open(redis.port, 50);
-    await lines.send(keys, (index) => ({
-      text: commandText("SET", `sess:${index}`, VALUE, "EX", "3600"),
-      reply: /^\+OK\r\n$/,
-    }));
+    await lines.send(keys, (index) => setRequest(`sess:${index}`, VALUE));
     lines.close();
     const imported = await run("import");
     await call(redis.port, "FLUSHALL");
