@@ -84,7 +84,7 @@ export default defineConfig({
     // Tests provoke warnings on purpose. They still arrive as events.
     execArgv: ["--no-warnings"],
     // Node loads finished bundles itself. Vite would take seconds to transform each one.
-    server: { deps: { external: [/session-mesh-sim-.*\.mjs$/, /\/versions\/releases\/.*\.mjs$/] } },
+    server: { deps: { external: [/session-mesh-sim-.*\.mjs$/] } },
     // Long enough for a property test on a machine that is busy with others.
     testTimeout: 180_000,
     hookTimeout: 180_000,

@@ -1,5 +1,7 @@
 /** Closes what a test opened. */
 import type { SpawnOptions } from "node:child_process";
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { Program, scratchDirectory, takeChildOutput } from "@session-mesh/rig";
 import type { TestContext } from "vitest";
 
@@ -10,6 +12,18 @@ export function whenOver(close: () => unknown): void {
   closers.push(close);
 }
 
+/** Returns `opened`, and closes it after the running test. */
+export function closedLater<T extends { close(): unknown }>(opened: T): T {
+  whenOver(() => opened.close());
+  return opened;
+}
+
+/** Returns `started`, and stops it after the running test. */
+export function stoppedLater<T extends { stop(): unknown }>(started: T): T {
+  whenOver(() => started.stop());
+  return started;
+}
+
 /** Creates a folder that is removed after the running test. */
 export function tempFolder(): string {
   const { path, remove } = scratchDirectory();
@@ -17,11 +31,16 @@ export function tempFolder(): string {
   return path;
 }
 
+/** Writes a file that is removed after the running test, and returns its path. */
+export function tempFile(content: string | Uint8Array, path = join(tempFolder(), "file")): string {
+  writeFileSync(path, content);
+  whenOver(() => rmSync(path));
+  return path;
+}
+
 /** Runs Node with these arguments, until the running test is over. */
 export function runNode(args: readonly string[], options?: SpawnOptions): Program {
-  const program = new Program(process.execPath, args, options);
-  whenOver(() => program.stop());
-  return program;
+  return stoppedLater(new Program(process.execPath, args, options));
 }
 
 export async function closeAll({ task }: TestContext): Promise<void> {

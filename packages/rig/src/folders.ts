@@ -12,7 +12,7 @@ export function scratchDirectory(): { readonly path: string; remove(): void } {
 /** Writes files by their paths within `folder`. */
 export function writeFiles(
   folder: string,
-  files: Record<string, string | Buffer>,
+  files: Record<string, string | Uint8Array>,
   mode?: number,
 ): void {
   for (const [path, content] of Object.entries(files)) {

@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { type IncomingHttpHeaders, type IncomingMessage, request } from "node:http";
 import type { Mesh } from "session-mesh";
 import { type Admin, type AdminOptions, createAdmin } from "session-mesh/admin";
-import { whenOver } from "../cleanup.js";
+import { closedLater, whenOver } from "../cleanup.js";
 
 export const TOKEN = "a token of more than sixteen characters".replaceAll(" ", "-");
 
@@ -15,8 +15,7 @@ export async function startAdmin(
   mesh: Mesh,
   options: AdminOptions = {},
 ): Promise<{ admin: Admin; origin: string }> {
-  const admin = createAdmin(mesh, options);
-  whenOver(() => admin.close());
+  const admin = closedLater(createAdmin(mesh, options));
   return { admin, origin: await admin.listen({ port: 0 }) };
 }
 

@@ -5,18 +5,15 @@ import type { Event, Mesh, MeshOptions } from "session-mesh";
 import { createMeshAfter } from "session-mesh/internal";
 import { createTestCluster } from "session-mesh/testing";
 import { vi } from "vitest";
-import { whenOver } from "../cleanup.js";
+import { closedLater, whenOver } from "../cleanup.js";
 import { untilJoined } from "./links.js";
 
 /** A stalled node is not suspected, and a write waits for its acknowledgement, as long as a test lasts. */
 export const PATIENT = { ackDeadlineMs: 60_000, limits: { suspectFloorMs: 60_000 } };
 
 /** Starts nodes in memory, with a network to cut and a clock to move. */
-export const startCluster: typeof createTestCluster = async (options) => {
-  const cluster = await createTestCluster(options);
-  whenOver(() => cluster.close());
-  return cluster;
-};
+export const startCluster: typeof createTestCluster = async (options) =>
+  closedLater(await createTestCluster(options));
 
 /**
  * For `beforeEach`, where milliseconds decide: only the cluster's clock moves the date. Otherwise a
@@ -54,9 +51,7 @@ export async function startNodes(
 
 /** Opens a TCP link for this test. */
 export async function openLink(portBehind?: number): Promise<TcpLink> {
-  const link = await TcpLink.open(portBehind);
-  whenOver(() => link.close());
-  return link;
+  return closedLater(await TcpLink.open(portBehind));
 }
 
 /** Starts a node that others dial only through a TCP link. */

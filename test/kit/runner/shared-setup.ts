@@ -1,4 +1,5 @@
 /** What several tests share, such as a cluster. A repeated test must not find its first attempt's traces. */
+import { scratchDirectory } from "@session-mesh/rig";
 import { afterAll, beforeAll, beforeEach } from "vitest";
 
 interface SharedSetup {
@@ -16,4 +17,11 @@ export function sharedSetup({ start, stop, timeoutMs }: SharedSetup): void {
     await start();
   }, timeoutMs);
   afterAll(stop, timeoutMs);
+}
+
+/** Creates a folder that is removed after the last test of the file or `describe`. */
+export function sharedFolder(): string {
+  const { path, remove } = scratchDirectory();
+  afterAll(remove);
+  return path;
 }

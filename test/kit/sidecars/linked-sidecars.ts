@@ -1,7 +1,7 @@
 /** Sidecars that reach each other through links that can be cut. */
 import { freePort, TcpLink } from "@session-mesh/rig";
 import { vi } from "vitest";
-import { RespConnection } from "./resp-connection.js";
+import { callOnce } from "./resp-connection.js";
 import { type Sidecar, type SidecarConfig, startSidecars } from "./sidecars.js";
 
 /** Notices a cut soon, and compares often with the others. */
@@ -63,9 +63,6 @@ export class LinkedSidecars {
 }
 
 /** One command, on a connection of its own. */
-export async function ask(sidecar: Sidecar, ...command: string[]): Promise<unknown[]> {
-  const connection = await RespConnection.open(sidecar.address);
-  const reply = await connection.call(...command);
-  connection.close();
-  return reply as unknown[];
+export function ask(sidecar: Sidecar, ...command: string[]): Promise<unknown[]> {
+  return callOnce(sidecar.address, command) as Promise<unknown[]>;
 }

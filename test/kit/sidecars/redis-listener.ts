@@ -1,5 +1,11 @@
 /** A Redis server over a node of its own, in this process. */
-import { createMemoryNetwork, createMesh, type Mesh, type Transport } from "session-mesh";
+import {
+  createMemoryNetwork,
+  createMesh,
+  type Mesh,
+  type MeshOptions,
+  type Transport,
+} from "session-mesh";
 import type { Clock } from "../../../packages/sidecar/src/keyspace/key-session.js";
 import { Keyspace, type KeyspaceOptions } from "../../../packages/sidecar/src/keyspace/keyspace.js";
 import {
@@ -40,10 +46,11 @@ export async function openListener(
  */
 export async function openLinkedListeners(
   network: { transport(name: string): Transport } = createMemoryNetwork(),
+  options: MeshOptions = { ackDeadlineMs: 10_000 },
 ): Promise<[TestListener, TestListener]> {
   const open = async (node: string, seeds: string[]): Promise<TestListener> => {
     const transport = network.transport(node);
-    return openListenerOn(await createMesh({ transport, node, seeds, ackDeadlineMs: 10_000 }));
+    return openListenerOn(await createMesh({ transport, node, seeds, ...options }));
   };
   const first = await open("a", []);
   const second = await open("b", [first.mesh.address]);

@@ -5,6 +5,7 @@
  */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
+import { closedLater } from "../cleanup.js";
 import { encodeCommand, type Frame, parseFrame, valueOf } from "./resp-frame.js";
 
 /** Where a server listens on loopback. */
@@ -61,6 +62,13 @@ export class RespConnection {
     return valueOf(frame as Frame);
   }
 
+  /** Pipelines commands, whose words have spaces between them, and answers the last reply. */
+  async say(...lines: readonly string[]): Promise<unknown> {
+    const commands = lines.map((line) => encodeCommand(line.split(" ")));
+    const frames = await this.send(Buffer.concat(commands), lines.length);
+    return valueOf(frames.at(-1) as Frame);
+  }
+
   /** Hangs up. */
   close(): void {
     this.#socket.destroy();
@@ -95,6 +103,25 @@ export class RespConnection {
     for (const { reject } of this.#waiting.splice(0)) reject(error);
     this.#socket.destroy();
   }
+}
+
+/** Sends commands on a connection of their own, and answers the last reply. */
+export async function callOnce(address: Address, ...commands: string[][]): Promise<unknown> {
+  const connection = await RespConnection.open(address);
+  try {
+    let reply: unknown;
+    for (const command of commands) reply = await connection.call(...command);
+    return reply;
+  } finally {
+    connection.close();
+  }
+}
+
+/** Opens a connection that is closed after the running test. */
+export async function connectTo(address: Address, password?: string): Promise<RespConnection> {
+  const connection = closedLater(await RespConnection.open(address));
+  if (password !== undefined) await connection.call("AUTH", password);
+  return connection;
 }
 
 function shown(bytes: Buffer): string {

@@ -5,7 +5,7 @@ import { Program, scratchDirectory, until } from "@session-mesh/rig";
 import type { ServingPlaces } from "../../../packages/sidecar/src/daemon/serve.js";
 import { ROOT } from "../sources.js";
 import { bundled } from "../processes/bundled.js";
-import { type Address, RespConnection } from "./resp-connection.js";
+import { type Address, callOnce } from "./resp-connection.js";
 
 /** A sidecar that is ready. */
 export interface Sidecar {
@@ -85,7 +85,7 @@ export async function startSidecars(
       started.push(await startSidecar({ listen: { port: 0 }, seeds, ...config }, program));
     }
     const { password } = (config.redis ?? {}) as { password?: string };
-    for (const { address } of started) await linked(address, count - 1, password);
+    for (const { address } of started) await untilPeers(address, count - 1, password);
   } catch (error) {
     for (const sidecar of started) await sidecar.stop();
     throw error;
@@ -122,7 +122,11 @@ export async function startSidecar(
   };
 }
 
-async function linked(address: Address, peers: number, password?: string): Promise<void> {
+export async function untilPeers(
+  address: Address,
+  peers: number,
+  password?: string,
+): Promise<void> {
   await until(
     `a sidecar has ${peers} peers`,
     async () => (await peersOf(address, password)) >= peers,
@@ -130,12 +134,7 @@ async function linked(address: Address, peers: number, password?: string): Promi
 }
 
 async function peersOf(address: Address, password?: string): Promise<number> {
-  const connection = await RespConnection.open(address);
-  try {
-    if (password !== undefined) await connection.call("AUTH", password);
-    const info = (await connection.call("MESH.INFO")) as unknown[];
-    return Number(info[info.indexOf("peers") + 1]);
-  } finally {
-    connection.close();
-  }
+  const login = password === undefined ? [] : [["AUTH", password]];
+  const info = (await callOnce(address, ...login, ["MESH.INFO"])) as unknown[];
+  return Number(info[info.indexOf("peers") + 1]);
 }

@@ -1,6 +1,6 @@
 /**
- * Tomcats under test: compiles the manager and the application for a release, and runs each Tomcat as a
- * process of its own, so that it can be killed.
+ * Tomcats under test: compiles the manager and the application for a version of Tomcat, and runs each
+ * Tomcat as a process of its own, so that it can be killed.
  */
 import { type ChildProcess, spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, rmSync } from "node:fs";
@@ -22,23 +22,23 @@ import { builtOnce } from "./built-once.js";
 const SOURCES = join(ROOT, "test/systems/tomcat/java");
 
 /** Tomcat 11 runs the jar that is made for 10.1. */
-export type Release = TomcatLine | "11";
+export type TomcatVersion = TomcatLine | "11";
 
-export function jarsOf(release: Release): readonly string[] {
-  if (release !== "11") return tomcatLibraries(release);
+export function jarsOf(version: TomcatVersion): readonly string[] {
+  if (version !== "11") return tomcatLibraries(version);
   return librariesOf(process.env.TOMCAT11_LIB ?? join(homedir(), ".cache/session-mesh/tomcat11"));
 }
 
-/** Why the tests of a release cannot run here; undefined if they can. */
-export function missingFor(release: Release): string | undefined {
+/** Why the tests of a version cannot run here; undefined if they can. */
+export function missingFor(version: TomcatVersion): string | undefined {
   if (spawnSync("javac", ["-version"]).error) return "no javac: install default-jdk-headless";
-  if (release === "11") {
-    return jarsOf(release).length > 0
+  if (version === "11") {
+    return jarsOf(version).length > 0
       ? missingFor("10")
       : "no jars: run test/systems/tomcat/fetch.sh";
   }
-  if (jarsOf(release).length > 0) return undefined;
-  return `no jars of Tomcat ${release}: install libtomcat${release}-java`;
+  if (jarsOf(version).length > 0) return undefined;
+  return `no jars of Tomcat ${version}: install libtomcat${version}-java`;
 }
 
 /** Versions of the application: their classes `shop.*` differ. */
@@ -83,17 +83,17 @@ export const JAVA_25: Java = {
   flags: [],
 };
 
-/** A release of Tomcat with the manager and the application compiled for it. */
+/** A version of Tomcat with the manager and the application compiled for it. */
 export class TomcatFactory {
-  readonly #release: Release;
+  readonly #tomcatVersion: TomcatVersion;
   readonly #directory = mkdtempSync(join(tmpdir(), "session-mesh-tomcat-test-"));
   readonly #running = new Set<Program>();
   #count = 0;
 
   /** `sources` are those of the manager, if not the current ones. */
-  constructor(release: Release, sources = join(ROOT, "packages/tomcat/src/main/java")) {
-    this.#release = release;
-    const libraries = jarsOf(release === "11" ? "10" : release);
+  constructor(version: TomcatVersion, sources = join(ROOT, "packages/tomcat/src/main/java")) {
+    this.#tomcatVersion = version;
+    const libraries = jarsOf(version === "11" ? "10" : version);
     const built = builtOnce(sources, libraries, (to) => {
       compileJar(join(to, "manager.jar"), libraries, sources);
     });
@@ -171,7 +171,7 @@ export class TomcatFactory {
   }
 
   #java(classes: readonly string[], words: readonly string[], java = DEFAULT_JAVA): Program {
-    const path = [...classes, this.jar, ...jarsOf(this.#release)].join(":");
+    const path = [...classes, this.jar, ...jarsOf(this.#tomcatVersion)].join(":");
     const scan = "-Dtomcat.util.scan.StandardJarScanFilter.jarsToSkip=*.jar";
     const flags = [...java.flags, ...SMALL_JVM, scan, "-cp", path];
     const program = new Program(java.command, [...flags, ...words]);
@@ -198,9 +198,11 @@ export class TomcatFactory {
   }
 
   #compile(from: string, to: string): void {
-    const classPath = [this.jar, COLLECTIONS, ...jarsOf(this.#release)];
-    const compilation = { sources: [from], classPath, isJavax: this.#release === "9" };
-    const built = builtOnce(from, jarsOf(this.#release), (out) => compileJava(out, compilation));
+    const classPath = [this.jar, COLLECTIONS, ...jarsOf(this.#tomcatVersion)];
+    const compilation = { sources: [from], classPath, isJavax: this.#tomcatVersion === "9" };
+    const built = builtOnce(from, jarsOf(this.#tomcatVersion), (out) =>
+      compileJava(out, compilation),
+    );
     cpSync(built, join(this.#directory, to), { recursive: true });
   }
 }

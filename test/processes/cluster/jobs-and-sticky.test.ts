@@ -9,12 +9,14 @@ import { connect } from "socket.io-client";
 import { expect, test } from "vitest";
 import {
   Browser,
+  closedLater,
   freePort,
   PATIENT,
   PortBlock,
   Program,
   startGate,
   startNodes,
+  stoppedLater,
   until,
   whenOver,
 } from "../../kit/index.js";
@@ -31,9 +33,7 @@ function run(code: string, env: NodeJS.ProcessEnv, ...args: string[]): Program {
   writeFileSync(path, code);
   whenOver(() => rmSync(path));
   const options = { env: { ...process.env, ...env }, detached: true };
-  const program = new Program(process.execPath, [path, ...args], options);
-  whenOver(() => program.stop());
-  return program;
+  return stoppedLater(new Program(process.execPath, [path, ...args], options));
 }
 
 async function runJob(seeds: readonly string[], user: string): Promise<Program> {
@@ -110,8 +110,7 @@ test("P7: a worker behind @socket.io/sticky finishes its requests, and gets no n
   const app = run(stickyApp(port, gate.url), { SESSION_MESH_LISTEN_PORT: String(meshPort) });
   await app.untilAnswers(origin, 200);
   await user.get(`${origin}/login`);
-  const socket = connect(origin, { transports: ["polling"], forceNew: true });
-  whenOver(() => socket.close());
+  const socket = closedLater(connect(origin, { transports: ["polling"], forceNew: true }));
   await until("Socket.IO is connected", () => socket.connected);
   const firstId = socket.id;
   const upload = request(`${origin}/slow/upload`, {

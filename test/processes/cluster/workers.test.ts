@@ -1,9 +1,9 @@
 /** Workers of one app on one machine, all with the same options: they find one another by their ports. */
 import cluster from "node:cluster";
-import { createServer, type Server } from "node:http";
+import { createServer } from "node:http";
 import { once } from "node:events";
-import { afterEach, beforeEach, expect, test } from "vitest";
-import { Browser, startNode, until } from "../../kit/index.js";
+import { beforeEach, expect, test } from "vitest";
+import { Browser, closedLater, startNode, until } from "../../kit/index.js";
 import { APP_NODE, type AppNode, listening, startAppNode } from "../../kit/nodes/app-nodes.js";
 
 const PORTS = 16;
@@ -11,14 +11,9 @@ const HOST = "127.0.0.1";
 
 /** The first of the ports that the workers of a test share; no test takes those of another. */
 let first = 20_000 + (process.pid % 50) * 6 * PORTS;
-const others: Server[] = [];
 
 beforeEach(() => {
   first += PORTS;
-});
-
-afterEach(() => {
-  for (const server of others.splice(0)) server.close();
 });
 
 /** As in the file that all workers of an app run. */
@@ -85,8 +80,7 @@ test("the primary of node:cluster may be a node too, and its workers find it", a
 
 test("a worker takes the next port when its own is in use, and a lone process fails", async () => {
   const program = createServer((_req, res) => res.end("hello")).listen(first, HOST);
-  others.push(program);
-  await once(program, "listening");
+  await once(closedLater(program), "listening");
   expect((await startWorker()).meshAddress).toBe(address(1));
   await expect(startAppNode(options())).rejects.toThrow("ended with 1");
 });

@@ -1,22 +1,15 @@
 /** The demo as its command line runs it. */
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { tempFolder } from "../../kit/index.js";
 import { SHORT, SLOW_MACHINE_MS, start } from "./command.js";
-
-let folder = "";
-
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "session-mesh-demo-"));
-});
-afterAll(() => rm(folder, { recursive: true }));
 
 describe("the demo", () => {
   test(
     "P1, P3, P5, P7, P8, P9: a rolling deploy, a kill -9, a join and a partition lose nothing, and the report says so",
     async () => {
-      const file = join(folder, "report.json");
+      const file = join(tempFolder(), "report.json");
       const demo = start([...SHORT, "--report", file]);
       const code = await demo.exited;
       expect(demo.output).not.toContain("FAIL");

@@ -1,14 +1,13 @@
 /** A run that throws, or never ends, is a failure with a seed, and other runs go on. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Report } from "@session-mesh/sim";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { sharedFolder } from "../../kit/runner/shared-setup.js";
 import { Pool } from "../../simulation/pool.js";
 
-const folder = mkdtempSync(join(tmpdir(), "session-mesh-pool-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = sharedFolder();
 
 /** A stub for a bundle whose seed 2 throws, 3 and 8 never end, and 9 gets no processor for 3 s. */
 const file = join(folder, "runs.mjs");

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import type { Mesh } from "session-mesh";
 import { MeshStore } from "session-mesh/express-session";
 import { createTestCluster } from "session-mesh/testing";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import {
   Browser,
   dataOf,
@@ -99,7 +99,6 @@ describe("a test cluster", () => {
     const cluster = await startCluster({ nodes: 3 });
     const [a, b, c] = cluster.nodes;
     const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
     await cluster[call](a, b);
     await cluster.heal();
     await cluster.crash(c);

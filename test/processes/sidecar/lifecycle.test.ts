@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test, vi } from "vitest";
-import { tempFolder, whenOver } from "../../kit/cleanup.js";
+import { stoppedLater, tempFolder, whenOver } from "../../kit/cleanup.js";
 import {
   SidecarProcess,
   type SidecarStart,
@@ -24,9 +24,7 @@ beforeEach(() => {
 });
 
 function serve(start: Omit<SidecarStart, "directory">): SidecarProcess {
-  const serving = new SidecarProcess({ directory, ...start });
-  whenOver(() => serving.stop());
-  return serving;
+  return stoppedLater(new SidecarProcess({ directory, ...start }));
 }
 
 describe("a starting sidecar", PATIENCE, () => {

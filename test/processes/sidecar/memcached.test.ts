@@ -6,7 +6,7 @@ import type {
 } from "../../../packages/sidecar/src/protocols/memcached/server.js";
 import { packet } from "../../kit/sidecars/generators/memcached-commands.js";
 import { type TestListener, openLinkedListeners } from "../../kit/sidecars/redis-listener.js";
-import { CuttableNetwork, scratchDirectory } from "../../kit/index.js";
+import { closedLater, CuttableNetwork, scratchDirectory, whenOver } from "../../kit/index.js";
 import { SidecarProcess } from "../../kit/sidecars/sidecars.js";
 import { sharedSetup } from "../../kit/runner/shared-setup.js";
 import { exchange, openMemcached } from "../../kit/sidecars/memcached-listener.js";
@@ -42,12 +42,8 @@ async function bounded(
   settings: Partial<MemcachedSettings>,
 ): Promise<[MemcachedServer, RawClient]> {
   const server = await openMemcached(listeners[0], settings);
-  const client = await RawClient.open({ port: server.port });
-  onTestFinished(() => {
-    client.close();
-    return server.close(0);
-  });
-  return [server, client];
+  whenOver(() => server.close(0));
+  return [server, closedLater(await RawClient.open({ port: server.port }))];
 }
 
 describe("items", () => {

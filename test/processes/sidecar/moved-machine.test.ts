@@ -3,18 +3,10 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterReport } from "session-mesh/internal";
-import { describe, expect, onTestFinished, test } from "vitest";
-import { freePort, scratchDirectory, until } from "../../kit/index.js";
+import { describe, expect, test } from "vitest";
+import { freePort, tempFolder, until, whenOver } from "../../kit/index.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 import { type SidecarConfig, startSidecar } from "../../kit/sidecars/sidecars.js";
-
-const TIMEOUT = { timeout: 180_000 };
-
-function newHome(): string {
-  const { path, remove } = scratchDirectory();
-  onTestFinished(remove);
-  return path;
-}
 
 function markAsFormerly(node: string, home: string): void {
   const stamp = { node, address: "127.0.0.9", machineId: "another" };
@@ -38,7 +30,7 @@ async function start(node: string, home: string, config: SidecarConfig = {}) {
     client.close();
     await sidecar.stop(signal);
   };
-  onTestFinished(() => stop());
+  whenOver(() => stop());
   const peers = async () => ((await client.call("MESH.INFO")) as unknown[]).at(-1);
   const untilPeers = (count: number) =>
     until(`${node} has ${count} peers`, async () => (await peers()) === count);
@@ -57,15 +49,15 @@ async function start(node: string, home: string, config: SidecarConfig = {}) {
 
 /** Machine a has no seeds, as after `init`, and remembers b. */
 async function twoMachines() {
-  const home = newHome();
+  const home = tempFolder();
   writeFileSync(join(home, "peers.json"), "{}");
   const a = await start("a", home);
-  const b = await start("b", newHome(), { seeds: [a.mesh] });
+  const b = await start("b", tempFolder(), { seeds: [a.mesh] });
   await until("a remembers b", () => readFileSync(join(home, "peers.json"), "utf8") !== "{}");
   return { a, b, home };
 }
 
-test("P3: a machine that has moved rejoins, and learns of a logout", TIMEOUT, async () => {
+test("P3: a machine that has moved rejoins, and learns of a logout", async () => {
   const { a, b, home } = await twoMachines();
   await a.client.call("SET", "ada", "in");
   await until("b has ada", async () => (await b.client.call("GET", "ada")) !== null);
@@ -77,9 +69,9 @@ test("P3: a machine that has moved rejoins, and learns of a logout", TIMEOUT, as
   await until("ada is out", async () => (await moved.client.call("GET", "ada")) === null);
 });
 
-test.each(["a", "staging"])("a clone named %s stays apart and unready", TIMEOUT, async (name) => {
+test.each(["a", "staging"])("a clone named %s stays apart and unready", async (name) => {
   const { b, home } = await twoMachines();
-  const copy = newHome();
+  const copy = tempFolder();
   cpSync(join(home, "peers.json"), join(copy, "peers.json"));
   markAsFormerly("a", copy);
   const clone = await start(name, copy, { seeds: [b.mesh] });
@@ -92,7 +84,7 @@ test.each(["a", "staging"])("a clone named %s stays apart and unready", TIMEOUT,
   expect(problems.map(({ id }) => id)).toEqual(["machine-copied", "node-not-ready"]);
 });
 
-test("P11: a renamed clone that has been a member stays one", TIMEOUT, async () => {
+test("P11: a renamed clone that has been a member stays one", async () => {
   const { a, home } = await twoMachines();
   await a.stop();
   markAsFormerly("b", home);
@@ -100,14 +92,14 @@ test("P11: a renamed clone that has been a member stays one", TIMEOUT, async () 
   await again.untilPeers(1);
 });
 
-describe("the old address of a machine that has moved", TIMEOUT, () => {
+describe("the old address of a machine that has moved", () => {
   const SOON = { timeout: 30_000 };
   const CERTAIN = { knowsMembers: true, isStale: false };
 
   /** Each keeps its address, unless `moved` starts it. Only b has a seed. */
   async function pair() {
     const machineOf = async (node: string, seeds: string[]) => {
-      const [home, listen] = [newHome(), { port: await freePort() }];
+      const [home, listen] = [tempFolder(), { port: await freePort() }];
       writeFileSync(join(home, "peers.json"), "{}");
       const again = () => start(node, home, { listen, seeds });
       const moved = async () => ((listen.port = await freePort()), again());

@@ -7,7 +7,6 @@ import { freePort, runNode, tempFolder, until } from "../../kit/index.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 import { BUILT, startSidecar } from "../../kit/sidecars/sidecars.js";
 
-const TIMEOUT = { timeout: 180_000 };
 /** For this long after it has dropped a key, a node writes to it under a new writer id. */
 const GONE_AFTER_MS = 15_000;
 
@@ -34,7 +33,6 @@ async function start(config: Record<string, unknown>) {
 async function beforeTheRestore(pauseMs = GONE_AFTER_MS) {
   const folder = tempFolder();
   vi.stubEnv("SESSION_MESH_CONTROL_DIR", join(folder, "control"));
-  onTestFinished(() => void vi.unstubAllEnvs());
   const configOf = async (node: string, disk: string, seeds: string[] = []) => ({
     node,
     seeds,
@@ -69,7 +67,7 @@ async function beforeTheRestore(pauseMs = GONE_AFTER_MS) {
   return { a, folder, config: { ...config, storage: { dataDir: join(folder, "snapshot") } } };
 }
 
-test("the difference is reported, and the log line's command ends the key", TIMEOUT, async () => {
+test("the difference is reported, and the log line's command ends the key", async () => {
   const { a, config } = await beforeTheRestore();
   const b = await start(config);
   const line = await until("a reports it", () => /.*SM_COPIES_DIFFER.*/.exec(a.log())?.[0]);
@@ -89,14 +87,14 @@ test("the difference is reported, and the log line's command ends the key", TIME
   expect(await a.get()).toBe("third");
 });
 
-test("a key that was set again soon after its expiry does not differ", TIMEOUT, async () => {
+test("a key that was set again soon after its expiry does not differ", async () => {
   const { a, config } = await beforeTheRestore(0);
   const b = await start(config);
   await until("b has the new value", async () => (await b.get()) === "second");
   expect(await a.get()).toBe("second");
 });
 
-test("after refill, the machine starts without its old sessions", TIMEOUT, async () => {
+test("after refill, the machine starts without its old sessions", async () => {
   const { a, folder, config } = await beforeTheRestore();
   writeFileSync(join(folder, "b.json"), JSON.stringify(config));
   expect(await run("refill", "--alone", "--config", join(folder, "b.json"))).toMatch(/^0 /);

@@ -13,18 +13,12 @@ import {
   openLinkedListeners,
 } from "../../kit/sidecars/redis-listener.js";
 import { until } from "../../kit/index.js";
-import { type Address, RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { type Address, connectTo } from "../../kit/sidecars/resp-connection.js";
 import { encodeCommand, encodeFrame } from "../../kit/sidecars/resp-frame.js";
 import { retryIfBusy } from "../../kit/runner/retry.js";
 
 const redis = await startRedis();
 afterAll(() => redis?.stop());
-
-async function connect(address: Address): Promise<RespConnection> {
-  const connection = await RespConnection.open(address);
-  onTestFinished(() => connection.close());
-  return connection;
-}
 
 function closedAfterTest<Listeners extends TestListener[]>(...listeners: Listeners): Listeners {
   onTestFinished(async () => {
@@ -108,7 +102,7 @@ describe.skipIf(!redis)(`beside Redis${redis ? "" : ", skipped: needs redis-serv
   test.each(["2", "3"])("scripts get the same replies in RESP%s", async (protocol) => {
     const [listener] = closedAfterTest(await openListener());
     const replies = async (address: Address): Promise<string[][]> => {
-      const client = await connect(address);
+      const client = await connectTo(address);
       await client.call("HELLO", protocol);
       await client.call("FLUSHALL");
       const commands = SCRIPTS.map((script) => encodeCommand(["EVAL", script, "1", "k", "", "v"]));
@@ -122,7 +116,7 @@ describe.skipIf(!redis)(`beside Redis${redis ? "" : ", skipped: needs redis-serv
 
 test("the other machine has a script's writes when it answers, undeclared keys included", async () => {
   const [a, b] = closedAfterTest(...(await openLinkedListeners()));
-  const [here, there] = [await connect(a), await connect(b)];
+  const [here, there] = [await connectTo(a), await connectTo(b)];
   await there.call("SET", "from", "5");
   const script = "return redis.call('incrby', ARGV[1], redis.call('getdel', 'from'))";
   expect(await here.call("EVAL", script, "0", "to")).toBe(5);
@@ -147,11 +141,11 @@ test("concurrent scripts and transactions lose no update, in whichever order the
   ];
   await Promise.all(
     rounds.map(async (round) => {
-      const client = await connect(listener);
+      const client = await connectTo(listener);
       for (let i = 0; i < 10; i++) for (const command of round) await client.call(...command);
     }),
   );
-  expect(await (await connect(listener)).call("MGET", "x", "y")).toEqual(["40", "40"]);
+  expect(await (await connectTo(listener)).call("MGET", "x", "y")).toEqual(["40", "40"]);
 });
 
 test.each([
@@ -162,7 +156,7 @@ test.each([
   retryIfBusy("the next script has one second"),
   async (script) => {
     const [listener] = closedAfterTest(await openListener({ scriptDeadlineMs: 1_000 }));
-    const client = await connect(listener);
+    const client = await connectTo(listener);
     await expect(client.call("EVAL", script, "0")).rejects.toThrow("scriptDeadlineMs");
     expect(await client.call("EVAL", "return 1", "0")).toBe(1);
   },
@@ -173,7 +167,7 @@ test(
   retryIfBusy("the next script has 400 ms"),
   async () => {
     const [listener] = closedAfterTest(await openListener({ scriptDeadlineMs: 400 }));
-    const client = await connect(listener);
+    const client = await connectTo(listener);
     const stopped = client.call("EVAL", "while true do redis.call('ping') end", "0");
     await expect(stopped).rejects.toThrow("scriptDeadlineMs");
     expect(await client.call("EVAL", "return 1", "0")).toBe(1);
@@ -186,7 +180,6 @@ test("does not count the time for which a command waits against the deadline", (
   const script = parseScript(Buffer.from("redis.call('ping') return redis.call('ping')")) as Script;
   const now = performance.now.bind(performance);
   const clock = vi.spyOn(performance, "now");
-  onTestFinished(() => clock.mockRestore());
   const runWithCommandsOf = (commandMs: number): Reply => {
     let lateMs = 0;
     clock.mockImplementation(() => now() + lateMs);
@@ -203,7 +196,7 @@ test("does not count the time for which a command waits against the deadline", (
 
 test("a script sees nothing of those before it, and draws other random numbers", async () => {
   const [listener] = closedAfterTest(await openListener({ scriptDeadlineMs: 12_000 }));
-  const client = await connect(listener);
+  const client = await connectTo(listener);
   const innocent = `return {cjson.encode{1 / 3}, redis.sha1hex(''), gcinfo(), tostring({}), 10^2}`;
   const expected = await client.call("EVAL", innocent, "0");
   for (const script of [
@@ -227,7 +220,7 @@ test("a script sees nothing of those before it, and draws other random numbers",
 
 test("refuses scripts that need too much memory or reach outside, and runs the next", async () => {
   const [listener] = closedAfterTest(await openListener({ scriptDeadlineMs: 12_000 }));
-  const client = await connect(listener);
+  const client = await connectTo(listener);
   for (const [script, reason] of [
     ["local s = 'x' while true do s = s .. s end", "64 MiB"],
     ["local function f() string.gsub('a', 'a', f) end f()", "stack overflow"],
@@ -262,12 +255,12 @@ test("refuses scripts that need too much memory or reach outside, and runs the n
 
 test("serves clients while a script loops, and merges a peer's write to its key afterwards", async () => {
   const [a, b] = closedAfterTest(...(await openLinkedListeners()));
-  const [looper, other, there] = [await connect(a), await connect(a), await connect(b)];
+  const [looper, other, there] = [await connectTo(a), await connectTo(a), await connectTo(b)];
   const script = "redis.call('set', 'k', 1) while redis.call('get', 'k') == '1' do end";
   const stopped = looper.call("EVAL", script, "0").catch((error: Error) => error.message);
   await until("the script has written", async () => (await there.call("GET", "k")) === "1");
   const written = there.call("SET", "k", "2");
-  const observer = await connect(b);
+  const observer = await connectTo(b);
   await until("the peer has written", async () => (await observer.call("GET", "k")) === "2");
   expect(await other.call("SET", "other", "1")).toBe("OK");
   expect(await other.call("SCRIPT", "KILL")).toBe("OK");
@@ -279,7 +272,7 @@ test("serves clients while a script loops, and merges a peer's write to its key 
 
 test("loads only scripts that compile, and drops the least recently used beyond its bound", async () => {
   const [listener] = closedAfterTest(await openListener());
-  const client = await connect(listener);
+  const client = await connectTo(listener);
   await expect(client.call("SCRIPT", "LOAD", "return (")).rejects.toThrow("Error compiling");
   const shas: string[] = [];
   for (let n = 0; n < 9; n++) {

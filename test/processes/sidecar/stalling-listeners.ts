@@ -1,14 +1,12 @@
 /** Redis ports of three nodes in this process, with a link that can stall in one direction. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { createMemoryNetwork, createMesh, type Transport } from "session-mesh";
-import { onTestFinished } from "vitest";
 import { type TestListener, openListenerOn } from "../../kit/sidecars/redis-listener.js";
 import { untilJoined } from "../../kit/index.js";
-import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { connectTo } from "../../kit/sidecars/resp-connection.js";
 import { encodeCommand, valueOf } from "../../kit/sidecars/resp-frame.js";
+import { tapped } from "../../kit/transports/tap.js";
 
-type Dial = Parameters<Transport["dial"]>[1];
-type LinkEvents = ReturnType<Dial["opened"]>;
 type Send = (...lines: string[]) => Promise<unknown>;
 
 /** Counted in turns of the event loop, so that a busy machine gets as far as an idle one. */
@@ -60,8 +58,7 @@ export class StallingListeners {
 
   /** A client that pipelines lines, and returns the last reply. */
   async client(machine: number, key: string): Promise<Send> {
-    const connection = await RespConnection.open(this.listeners[machine] as TestListener);
-    onTestFinished(() => connection.close());
+    const connection = await connectTo(this.listeners[machine] as TestListener);
     return async (...lines) => {
       const commands = lines.map((line) => encodeCommand(line.replaceAll("#", key).split(" ")));
       return (await connection.send(Buffer.concat(commands), lines.length)).map(valueOf).at(-1);
@@ -69,23 +66,9 @@ export class StallingListeners {
   }
 
   #transport(node: string): Transport {
-    const inner = this.#network.transport(node);
-    const watch = (remote: string, link: LinkEvents): LinkEvents => ({
-      closed: (closing) => link.closed(closing),
-      received: (frame) => {
-        if (this.#stalled !== `${remote.at(-1)}${node}`) link.received(frame);
-        else this.#held.push(() => link.received(frame));
-      },
+    return tapped(this.#network.transport(node), (frame, pass, remote) => {
+      if (this.#stalled !== `${remote.at(-1)}${node}`) pass(frame);
+      else this.#held.push(() => pass(frame));
     });
-    return {
-      isLoopback: true,
-      listen: (accepted) => inner.listen((far) => watch(far.remote, accepted(far))),
-      dial: (remote, dial) =>
-        inner.dial(remote, {
-          opened: (near) => watch(remote, dial.opened(near)),
-          failed: (...why) => dial.failed(...why),
-        }),
-      close: () => inner.close(),
-    };
   }
 }

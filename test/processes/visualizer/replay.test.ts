@@ -1,18 +1,18 @@
 /** A run that the simulator recorded, as the visualizer shows it. */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { History } from "../../../apps/visualizer/src/model/history.js";
 import { readRecording, RecordingError } from "../../../apps/visualizer/src/sources/recording.js";
 import { replay } from "../../../apps/visualizer/src/sources/replay.js";
 import { suiteRunIn } from "../../../apps/visualizer/src/sources/suite-address.js";
+import { sharedFolder } from "../../kit/runner/shared-setup.js";
 import { bundleSimulation, type Simulation } from "../../simulation/bundle.js";
 import { failureText } from "../../simulation/failure-text.js";
 import { Recording } from "../../simulation/recording.js";
 import { canaryNamed } from "../../simulation/run-canaries.js";
 
-const folder = mkdtempSync(join(tmpdir(), "session-mesh-recording-"));
+const folder = sharedFolder();
 const file = join(folder, "run.jsonl");
 /** With this defect, a write may have an earlier clock than what its author saw (M2). */
 const canary = canaryNamed("low-clock");
@@ -28,7 +28,6 @@ beforeAll(async () => {
   }
   throw new Error("the canary got away");
 }, 300_000);
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const blob = (text: string): Blob => new Blob([text]);
 const header = (fields: object): string => JSON.stringify({ recording: "session-mesh", ...fields });

@@ -57,8 +57,7 @@ test("a long time without a page is an outage, but only while the users click", 
   await users.arrive();
   const now = performance.now.bind(performance);
   let skippedMs = 0;
-  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + skippedMs);
-  onTestFinished(() => clock.mockRestore());
+  vi.spyOn(performance, "now").mockImplementation(() => now() + skippedMs);
   shop.isDown = true;
   users.start();
   skippedMs += 20_000;

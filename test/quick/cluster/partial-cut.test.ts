@@ -6,7 +6,7 @@ import { expect, test, vi } from "vitest";
 import { CuttableNetwork } from "../../../packages/session-mesh/src/testing/cuttable-network.js";
 import { startCluster, until, whenOver } from "../../kit/index.js";
 import { openListenerOn } from "../../kit/sidecars/redis-listener.js";
-import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { connectTo } from "../../kit/sidecars/resp-connection.js";
 
 const CLIENTS = {
   MeshStore: async (mesh: Mesh) => {
@@ -21,8 +21,7 @@ const CLIENTS = {
   Redis: async (mesh: Mesh) => {
     const listener = await openListenerOn(mesh);
     whenOver(() => listener.server.close(0));
-    const client = await RespConnection.open(listener);
-    whenOver(() => client.close());
+    const client = await connectTo(listener);
     return {
       write: (orders: string) => client.call("SET", "ada", orders),
       read: async () => String(await client.call("GET", "ada")),
@@ -39,10 +38,9 @@ test.each(["MeshStore", "Redis"] as const)("%s reads each write on the far node"
   await near.write("none");
   await cluster.settle();
 
-  const reaches = vi
-    .spyOn(CuttableNetwork.prototype, "reaches")
-    .mockImplementation((...ends) => ends.toSorted().join() !== "memory://n1,memory://n3");
-  whenOver(() => reaches.mockRestore());
+  vi.spyOn(CuttableNetwork.prototype, "reaches").mockImplementation(
+    (...ends) => ends.toSorted().join() !== "memory://n1,memory://n3",
+  );
   await cluster.clock.advance(12_000);
   for (const orders of ["lamp", "desk", "chair"]) {
     await near.write(orders);

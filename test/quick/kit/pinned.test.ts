@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { tempFolder, whenOver } from "../../kit/index.js";
+import { tempFolder } from "../../kit/index.js";
 import { copyProject } from "../../kit/packed/pinned.js";
 import { ROOT, sources } from "../../kit/sources.js";
 
@@ -29,7 +29,6 @@ test("the workspace's lock file names no host", () => {
 test("a copy's lock file says where each package is", () => {
   vi.stubEnv("TEST_NEWEST", "");
   vi.stubEnv("npm_config_registry", "https://registry.example/npm/");
-  whenOver(() => vi.unstubAllEnvs());
   const folder = tempFolder();
   copyProject(join(ROOT, "examples/hono"), folder);
   const { packages } = read(folder, "package-lock.json");
@@ -44,7 +43,6 @@ test.each([
   { newest: "1", version: /^latest$/, isLocked: false },
 ])("a copy with TEST_NEWEST=$newest is locked: $isLocked", ({ newest, version, isLocked }) => {
   vi.stubEnv("TEST_NEWEST", newest);
-  whenOver(() => vi.unstubAllEnvs());
   const folder = tempFolder();
   copyProject(join(ROOT, "examples/hono"), folder);
   expect(read(folder, "package.json").dependencies.hono).toMatch(version);

@@ -1,7 +1,7 @@
 /** P12: the secret changes while nodes serve, by rolling restarts, and nobody is logged out. */
 import type { Mesh, MeshOptions } from "session-mesh";
 import { describe, expect, test, vi } from "vitest";
-import { freePort, peersOf, startNode, untilLinked } from "../../kit/index.js";
+import { freePort, peersOf, startNode, stored, untilLinked } from "../../kit/index.js";
 
 const OLD = "the secret of last year";
 const NEW = "the secret of this year";
@@ -24,10 +24,7 @@ class Users {
   static async start(nodes: Mesh[], count: number): Promise<Users> {
     const ids: string[] = [];
     for (let i = 0; i < count; i++) {
-      const session = (nodes[0] as Mesh).sessions.create();
-      session.value["user"] = i;
-      await session.commit({ acks: "all" });
-      ids.push(session.id);
+      ids.push(await stored(nodes[0] as Mesh, { user: i }, { acks: "all" }));
     }
     return new Users(nodes, ids);
   }

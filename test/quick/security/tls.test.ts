@@ -1,10 +1,11 @@
 /** P12: TLS between nodes, with an authority of one's own and certificates on both sides. */
 import { createServer } from "node:https";
 import { connect } from "node:net";
-import { afterEach, describe, expect, test, vi } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import type { DialTls } from "../../../packages/session-mesh/src/transports/tls-options.js";
 import { createWebSocketTransport } from "../../../packages/session-mesh/src/transports/ws.js";
 import {
+  closedLater,
   listen as serve,
   peersOf,
   portOf,
@@ -18,25 +19,14 @@ const authority = createAuthority("mesh authority");
 const stranger = createAuthority("another authority");
 const ca = authority.cert;
 
-afterEach(() => void vi.unstubAllEnvs());
-
 /** Why a dial with these TLS options fails; "opened" when it does not. */
-async function dialOutcome(address: string, tls: DialTls): Promise<string> {
+function dialOutcome(address: string, tls: DialTls): Promise<string> {
   const place = { host: "127.0.0.1", port: 0 };
-  const transport = createWebSocketTransport(place, { frameBytesMax: 1_000, tls });
-  try {
-    return await new Promise((resolve) => {
-      transport.dial(address, {
-        opened: () => {
-          resolve("opened");
-          return { received() {}, closed() {} };
-        },
-        failed: resolve,
-      });
-    });
-  } finally {
-    await transport.close();
-  }
+  const transport = closedLater(createWebSocketTransport(place, { frameBytesMax: 1_000, tls }));
+  return new Promise((resolve) => {
+    const opened = () => (resolve("opened"), { received() {}, closed() {} });
+    transport.dial(address, { opened, failed: resolve });
+  });
 }
 
 describe("P12: nodes that speak TLS", () => {

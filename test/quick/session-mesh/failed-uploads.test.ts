@@ -1,21 +1,17 @@
 /** After a failed `pipeline(req, …)`, Node sets `req.socket` to null. */
 import { once } from "node:events";
 import { createServer, type IncomingMessage, request, type RequestListener } from "node:http";
-import type { AddressInfo } from "node:net";
 import { pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
 import express from "express";
 import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
-import { expect, onTestFinished, test } from "vitest";
-import { listenOnLoopback, SECRET, startNode } from "../../kit/index.js";
+import { expect, test } from "vitest";
+import { listen, SECRET, startNode } from "../../kit/index.js";
 
 /** Returns a function that begins an upload, and resolves with the head of its response. */
 async function uploadsTo(listener: RequestListener): Promise<() => Promise<IncomingMessage>> {
-  const server = createServer(listener);
-  await listenOnLoopback(server);
-  onTestFinished(() => server.close().closeAllConnections());
-  const { port } = server.address() as AddressInfo;
+  const { port } = new URL(await listen(createServer(listener)));
   return async () => {
     const headers = { "x-forwarded-proto": "https" };
     const upload = request({ host: "127.0.0.1", port, method: "POST", agent: false, headers });

@@ -7,6 +7,7 @@ import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
 import { describe, expect, test } from "vitest";
 import { dataOf, Gate, listen, SECRET, startCluster } from "../../kit/index.js";
+import { overStore } from "../../kit/nodes/express-session.js";
 
 const MINUTE = 60_000;
 const idleMs = 10 * MINUTE;
@@ -15,8 +16,7 @@ const EXPIRED_MS = idleMs * 1.05;
 const LONG_AFTER_MS = 30 * MINUTE;
 
 function storeOn(mesh: Mesh, options = {}): RequestHandler {
-  const store = new MeshStore(mesh, { ttl: idleMs / 1_000, ...options });
-  return session({ store, secret: SECRET, resave: false, saveUninitialized: false });
+  return overStore(new MeshStore(mesh, { ttl: idleMs / 1_000, ...options }));
 }
 
 const MIDDLEWARE = {

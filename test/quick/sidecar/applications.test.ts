@@ -15,7 +15,7 @@ import { withUnknownUsers } from "../../../packages/session-mesh/src/command/unk
 import { registerApplicationMetrics } from "../../../packages/sidecar/src/tomcat/application-metrics.js";
 import { whenOver } from "../../kit/index.js";
 import { type TestListener, openLinkedListeners } from "../../kit/sidecars/redis-listener.js";
-import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { connectTo } from "../../kit/sidecars/resp-connection.js";
 import { samples, startAdmin } from "../../kit/nodes/admin-reader.js";
 
 async function machineOf(listener: TestListener) {
@@ -23,8 +23,7 @@ async function machineOf(listener: TestListener) {
   listener.mesh.inspector.applications = listener.keyspace.applications;
   const { admin, origin } = await startAdmin(listener.mesh);
   registerApplicationMetrics(admin.registry, listener.keyspace.applications);
-  const redis = await RespConnection.open({ port: listener.port });
-  whenOver(() => redis.close());
+  const redis = await connectTo(listener);
   return {
     origin,
     redis,
@@ -315,8 +314,7 @@ test.each([
   ["a deploy counts while it restarts Tomcat", "/a:deploying /a:gone 20", "gone deploying"],
 ])("%s", (_, steps, expected) => {
   let nowMs = 0;
-  const clock = vi.spyOn(performance, "now").mockImplementation(() => nowMs);
-  whenOver(() => clock.mockRestore());
+  vi.spyOn(performance, "now").mockImplementation(() => nowMs);
   const applications = new Applications();
   for (const step of steps.split(" ")) {
     const [base = "", event] = step.split(":");
@@ -404,8 +402,7 @@ test("a silent application is gone, and gives way to its successor", async () =>
   const states = () => a.inspector.applications?.list().map((it) => `${it.release} ${it.state}`);
   await a.report("/shop##1", "serving");
   await a.report("/shop##2", "failed");
-  const later = vi.spyOn(performance, "now").mockReturnValue(performance.now() + 10_001);
-  whenOver(() => later.mockRestore());
+  vi.spyOn(performance, "now").mockReturnValue(performance.now() + 10_001);
   expect(states()).toEqual(["1 gone", "2 failed"]);
   await a.report("/shop##3", "starting");
   expect(states()).toEqual(["3 starting"]);

@@ -1,19 +1,14 @@
 /** How a connection to the Redis port begins and ends, and what it can do without the password. */
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
+import { closedLater } from "../../kit/index.js";
 import { openListener } from "../../kit/sidecars/redis-listener.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
-
-async function start(settings = {}) {
-  const listener = await openListener(settings);
-  onTestFinished(() => listener.close());
-  return listener;
-}
 
 /** Sends commands one by one. Each reply is its text, an error's code, or a greeting's protocol. */
 async function say(client: RespConnection, commands: string): Promise<string> {
   const replies: string[] = [];
   for (const command of commands.split("; ")) {
-    const reply = await client.call(...command.split(" ")).catch((error: Error) => error.message);
+    const reply = await client.say(command).catch((error: Error) => error.message);
     replies.push(Array.isArray(reply) ? `RESP${reply[5]}` : String(reply).split(" ")[0]!);
   }
   return replies.join("; ");
@@ -38,7 +33,7 @@ test.each([
   ["HELLO 3 SETNAME app AUTH default new; HELLO; CLIENT GETNAME", "RESP3; RESP3; app"],
   ["HELLO 2 AUTH default new SETNAME ä; HELLO 2 SETNAME", "ERR; ERR"],
 ])("P12: with a password, %s is answered with %s", async (commands, replies) => {
-  const listener = await start({ password: "new", otherPasswords: ["old"] });
+  const listener = closedLater(await openListener({ password: "new", otherPasswords: ["old"] }));
   // The repeated reads put the reply into the cache that all clients share.
   await say(await RespConnection.open(listener), "AUTH new; SET k v; GET k; GET k; GET k");
   const note = vi.spyOn(listener.server.refusedClients, "note");
@@ -52,7 +47,7 @@ test.each([
   ["PING a; PING a b", "a; ERR"],
   ["HELLO 3; HELLO 2", "RESP3; RESP2"],
 ])("without a password, %s is answered with %s", async (commands, replies) => {
-  const listener = await start();
+  const listener = closedLater(await openListener());
   expect(await say(await RespConnection.open(listener), commands)).toBe(replies);
 });
 
@@ -64,13 +59,13 @@ test.each([
   ["SELECT 2147483648", "value must between"],
   ["SELECT -2147483649", "value must between"],
 ])("%s is answered with %s", async (command, text) => {
-  const listener = await start();
+  const listener = closedLater(await openListener());
   const client = await RespConnection.open(listener);
-  expect(await client.call(...command.split(" ")).catch(String)).toContain(text);
+  expect(await client.say(command).catch(String)).toContain(text);
 });
 
 test("no command is answered after QUIT", async () => {
-  const listener = await start();
+  const listener = closedLater(await openListener());
   const client = await RespConnection.open(listener);
   await expect(client.send(Buffer.from("QUIT\r\nPING\r\n"), 2)).rejects.toThrow("closed");
 });

@@ -4,7 +4,7 @@ import { decide } from "../../../packages/sidecar/src/protocols/resp/forwarding.
 import { decideTransaction } from "../../../packages/sidecar/src/protocols/resp/transaction.js";
 import { type TestListener, openLinkedListeners } from "../../kit/sidecars/redis-listener.js";
 import { untilJoined, whenOver } from "../../kit/index.js";
-import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { connectTo } from "../../kit/sidecars/resp-connection.js";
 
 const fail = (): never => {
   throw new Error("a bug");
@@ -16,12 +16,10 @@ async function expectEachToRunOnce(breakOwner: (listener: TestListener) => void)
   whenOver(() => Promise.all([here.close(), there.close()]));
   await untilJoined(here.mesh, there.mesh);
   breakOwner(there);
-  const client = await RespConnection.open(here);
-  whenOver(() => client.close());
+  const client = await connectTo(here);
   let failed = 0;
   for (let n = 0; n < 20; n++) {
-    for (const line of [`WATCH k${n}`, "MULTI", `INCR k${n}`])
-      await client.call(...line.split(" "));
+    for (const line of [`WATCH k${n}`, "MULTI", `INCR k${n}`]) await client.say(line);
     const reply = await client.call("EXEC").catch((error: Error) => error.message);
     expect(await client.call("GET", `k${n}`)).toBe("1");
     // A null would tell the client that nothing has run, and it would try again.

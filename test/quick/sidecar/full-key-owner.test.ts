@@ -1,7 +1,7 @@
 /** P14 for a login that creates its session with SET NX, which another sidecar may decide. */
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { openListenerOn } from "../../kit/sidecars/redis-listener.js";
-import { CuttableNetwork, startNode, until, untilJoined } from "../../kit/index.js";
+import { closedLater, CuttableNetwork, startNode, until, untilJoined } from "../../kit/index.js";
 import { RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 test("P14: Django's logins succeed on full sidecars, and visitors are refused", async () => {
@@ -9,9 +9,7 @@ test("P14: Django's logins succeed on full sidecars, and visitors are refused", 
   const options = { limits: { sessionsBytesMax: 400_000 }, ackDeadlineMs: 10_000 };
   const open = async (node: string, seeds: string[]) => {
     const mesh = await startNode({ ...options, node, seeds, transport: network.transport(node) });
-    const listener = await openListenerOn(mesh);
-    onTestFinished(() => listener.close());
-    return listener;
+    return closedLater(await openListenerOn(mesh));
   };
   const here = await open("a", []);
   const there = await open("b", [here.mesh.address]);

@@ -1,17 +1,12 @@
 /** The keyspace lines of INFO, which monitoring tools read. */
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { closedLater } from "../../kit/index.js";
 import { openListener } from "../../kit/sidecars/redis-listener.js";
-import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { connectTo } from "../../kit/sidecars/resp-connection.js";
 import { encodeCommand } from "../../kit/sidecars/resp-frame.js";
 
-async function connect(): Promise<RespConnection> {
-  const listener = await openListener();
-  onTestFinished(() => listener.close());
-  return RespConnection.open(listener);
-}
-
 test("INFO counts the keys of each database, and those that expire", async () => {
-  const client = await connect();
+  const client = await connectTo(closedLater(await openListener()));
   expect(await client.call("INFO", "keyspace")).toBe("# Keyspace\r\n");
   await client.call("MSET", "a", "1", "deleted", "1");
   await client.call("DEL", "deleted");
@@ -24,7 +19,7 @@ test("INFO counts the keys of each database, and those that expire", async () =>
 });
 
 test("INFO estimates many keys from a sample, and INFO keyspace counts them", async () => {
-  const client = await connect();
+  const client = await connectTo(closedLater(await openListener()));
   const commands = Array.from({ length: 1_500 }, (_, n) =>
     encodeCommand(["SET", `key:${n}`, "1", ...(n < 750 ? ["EX", "1000"] : [])]),
   );

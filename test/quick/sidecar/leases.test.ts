@@ -1,21 +1,19 @@
 /** Leases of sessions, as a session module sees them. */
 import { once } from "node:events";
 import { connect } from "node:net";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { openLinkedListeners } from "../../kit/sidecars/redis-listener.js";
-import { CuttableNetwork } from "../../kit/index.js";
-import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { CuttableNetwork, whenOver } from "../../kit/index.js";
+import { connectTo } from "../../kit/sidecars/resp-connection.js";
 
 /** Two nodes with the session `s`, and a watcher at the near one. */
 async function start(ttlMs = 1_800_000) {
   const network = new CuttableNetwork();
   const [near, far] = await openLinkedListeners(network);
-  const clients = [await RespConnection.open(near), await RespConnection.open(far)] as const;
+  whenOver(() => Promise.all([near.close(), far.close()]));
+  const clients = [await connectTo(near), await connectTo(far)] as const;
   const socket = connect(near.port, "127.0.0.1");
-  onTestFinished(async () => {
-    socket.destroy();
-    await Promise.all([near.close(), far.close()]);
-  });
+  whenOver(() => socket.destroy());
   await once(socket, "connect");
   let heard = "";
   socket.on("data", (chunk) => (heard += String(chunk)));
@@ -27,8 +25,8 @@ async function start(ttlMs = 1_800_000) {
     heard = "";
     return text;
   };
-  const here = (line: string) => clients[0].call(...line.split(" ")) as Promise<unknown[]>;
-  const there = (line: string) => clients[1].call(...line.split(" "));
+  const here = (line: string) => clients[0].say(line) as Promise<unknown[]>;
+  const there = (line: string) => clients[1].say(line);
   await vi.waitUntil(() => near.mesh.readiness().ready && far.mesh.readiness().ready, 10_000);
   await watch();
   // A lease ends with the step of the idle time, so the last seconds of a step would shorten it.

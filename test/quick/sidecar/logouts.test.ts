@@ -1,21 +1,18 @@
 /** P13: "log out everywhere" on nodes that read their disk, miss a machine, or are full. */
 import { createServer } from "node:net";
 import type { Mesh, MeshOptions, SessionId } from "session-mesh";
-import { createTestCluster } from "session-mesh/testing";
 import { describe, expect, test } from "vitest";
 import { Keyspace } from "../../../packages/sidecar/src/keyspace/keyspace.js";
-import { listenOnLoopback, startNode, whenOver } from "../../kit/index.js";
+import { closedLater, listenOnLoopback, startCluster, startNode } from "../../kit/index.js";
 import { largeDisk } from "../../kit/nodes/large-disk.js";
 import { startRedis } from "../../simulation/apps/integrations/connections.js";
 
 const MINUTE_MS = 60_000;
 const IDLE_MS = 600 * MINUTE_MS;
 
-async function start(nodes: number, options: MeshOptions = {}) {
+function start(nodes: number, options: MeshOptions = {}) {
   const mesh = { userAttribute: "user", idleMs: IDLE_MS, ackDeadlineMs: MINUTE_MS, ...options };
-  const cluster = await createTestCluster({ nodes, mesh });
-  whenOver(() => cluster.close());
-  return cluster;
+  return startCluster({ nodes, mesh });
 }
 
 function library({ sessions }: Mesh) {
@@ -148,8 +145,7 @@ describe("P13: logouts and lists agree with the status", () => {
   });
 
   test("when a node has just started, and its seed is silent", async () => {
-    const silent = createServer((socket) => socket.on("error", () => {}).resume());
-    whenOver(() => void silent.close());
+    const silent = closedLater(createServer((socket) => socket.on("error", () => {}).resume()));
     const seeds = [`127.0.0.1:${await listenOnLoopback(silent)}`];
     const mesh = await startNode({ seeds, userAttribute: "user" });
     expect((await library(mesh).revoke("ada")).isConfirmed).toBe(false);

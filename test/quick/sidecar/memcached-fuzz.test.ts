@@ -1,9 +1,10 @@
 /** Seeded streams of valid and damaged commands. SESSION_MESH_FUZZ_SEED chooses other streams. */
 import fc from "fast-check";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { binaryRequests } from "../../../packages/sidecar/src/protocols/memcached/binary.js";
 import { Input } from "../../../packages/sidecar/src/protocols/memcached/input.js";
 import { textRequests } from "../../../packages/sidecar/src/protocols/memcached/text.js";
+import { closedLater } from "../../kit/index.js";
 import { BINARY, META, TEXT } from "../../kit/sidecars/generators/memcached-commands.js";
 import { openListener } from "../../kit/sidecars/redis-listener.js";
 import { exchange, openMemcached } from "../../kit/sidecars/memcached-listener.js";
@@ -69,8 +70,7 @@ describe.each([
   }, 60_000);
 
   test("make no command throw, and leave no connection hanging", async () => {
-    const listener = await openListener();
-    onTestFinished(() => listener.close());
+    const listener = closedLater(await openListener());
     const server = await openMemcached(listener);
     for (const stream of fc.sample(streams, { seed, numRuns })) {
       await exchange(server, stream);

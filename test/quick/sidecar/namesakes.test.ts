@@ -2,13 +2,12 @@
 import { expect, test, vi } from "vitest";
 import { whenOver } from "../../kit/index.js";
 import { type TestListener, openLinkedListeners } from "../../kit/sidecars/redis-listener.js";
-import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { connectTo } from "../../kit/sidecars/resp-connection.js";
 
 async function machineOf(listener: TestListener) {
   whenOver(() => listener.close());
   listener.mesh.inspector.applications = listener.keyspace.applications;
-  const redis = await RespConnection.open({ port: listener.port });
-  whenOver(() => redis.close());
+  const redis = await connectTo(listener);
   const ask = async (base: string, title: string, prefix = "tomcat:/:") =>
     (await redis.call("MESH.NAMESAKE", prefix, base, title, "index.jsp")) as string[];
   const report = (base: string, state: string) =>
@@ -52,7 +51,6 @@ test("forgets an application that has stopped, or no longer reports", async () =
 
   await a.run("/srv/shop", "Shop");
   const now = performance.now.bind(performance);
-  const later = vi.spyOn(performance, "now").mockImplementation(() => now() + 10_000);
-  whenOver(() => later.mockRestore());
+  vi.spyOn(performance, "now").mockImplementation(() => now() + 10_000);
   expect(await a.strangerTo("/srv/staff", "Staff")).toBeNull();
 });

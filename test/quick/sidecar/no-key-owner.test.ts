@@ -2,7 +2,7 @@
 import { expect, test, vi } from "vitest";
 import { openListenerOn } from "../../kit/sidecars/redis-listener.js";
 import { startCluster, until, whenOver } from "../../kit/index.js";
-import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { connectTo } from "../../kit/sidecars/resp-connection.js";
 
 test("a command that finds no key owner in time gets TRYAGAIN, and never runs", async () => {
   // The silent peer stays in reach, but does not confirm that the listener's node decides.
@@ -11,8 +11,7 @@ test("a command that finds no key owner in time gets TRYAGAIN, and never runs", 
   cluster.stall(mesh);
   const listener = await openListenerOn(mesh);
   whenOver(() => listener.server.close(0));
-  const client = await RespConnection.open(listener);
-  whenOver(() => client.close());
+  const client = await connectTo(listener);
   const request = vi.spyOn(mesh.records.decisions, "request");
   let reply: unknown;
   void client.call("SET", "lock", "first", "NX").then(

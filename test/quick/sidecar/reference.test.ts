@@ -1,12 +1,12 @@
 /** The sidecar's guide and reference name only keys that exist, and every metric. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createAdmin } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";
 import { CONFIG_KEYS } from "../../../packages/sidecar/src/config/keys.js";
 import { loadConfig } from "../../../packages/sidecar/src/config/load.js";
 import { registerListenerMetrics } from "../../../packages/sidecar/src/protocols/listener/listener-metrics.js";
+import { tempFile } from "../../kit/index.js";
 import { openListener } from "../../kit/sidecars/redis-listener.js";
 import { ROOT } from "../../kit/sources.js";
 
@@ -40,17 +40,10 @@ test("every key has a description", () => {
 });
 
 describe("the guide's examples", () => {
-  const directory = mkdtempSync(join(tmpdir(), "session-mesh-guide-"));
-  const secretFile = join(directory, "secret");
-  const file = join(directory, "sidecar.json");
-  writeFileSync(secretFile, "a-secret-of-a-cluster\n");
-
   test("the example configuration is valid", () => {
     const shown = /```json\n([\s\S]*?)```/.exec(guide)?.[1] ?? "";
-    writeFileSync(
-      file,
-      shown.replaceAll(/"\/etc\/session-mesh\/[\w-]+"/g, JSON.stringify(secretFile)),
-    );
+    const secretFile = JSON.stringify(tempFile("a-secret-of-a-cluster\n"));
+    const file = tempFile(shown.replaceAll(/"\/etc\/session-mesh\/[\w-]+"/g, secretFile));
     const { config, warnings } = loadConfig({ file, environment: {}, flags: {} });
     expect(config.redis.listen).toHaveLength(2);
     expect(warnings).toEqual([]);
@@ -65,7 +58,6 @@ describe("the guide's examples", () => {
     expect(flags.length).toBeGreaterThan(0);
     expect(CONFIG_KEYS.map(({ variable }) => variable)).toEqual(expect.arrayContaining(variables));
     expect(CONFIG_KEYS.map(({ name }) => name)).toEqual(expect.arrayContaining(flags));
-    rmSync(directory, { recursive: true, force: true });
   });
 
   test("every documented bound is a configuration key", () => {

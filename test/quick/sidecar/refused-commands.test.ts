@@ -1,10 +1,10 @@
 /** A command that the sidecar refuses shows in its log, its metrics and its problems. */
 import { createAdmin } from "session-mesh/admin";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { registerListenerMetrics } from "../../../packages/sidecar/src/protocols/listener/listener-metrics.js";
 import { openListenerOn } from "../../kit/sidecars/redis-listener.js";
-import { CuttableNetwork, startNode } from "../../kit/index.js";
-import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { closedLater, CuttableNetwork, startNode } from "../../kit/index.js";
+import { connectTo } from "../../kit/sidecars/resp-connection.js";
 
 async function start() {
   const lines: string[] = [];
@@ -13,17 +13,15 @@ async function start() {
     limits: { sessionBytesMax: 4_096 },
     log: (line) => line.includes("SM_COMMAND_REFUSED") && lines.push(line),
   });
-  const listener = await openListenerOn(mesh);
-  const client = await RespConnection.open(listener);
-  onTestFinished(() => listener.close());
+  const listener = closedLater(await openListenerOn(mesh));
+  const client = await connectTo(listener);
   const send = (...args: string[]): Promise<unknown> => client.call(...args).catch(() => {});
   return { listener, lines, send };
 }
 
 test("logs the first refusal of a command with its client and usual sender, and counts all", async () => {
   const { listener, lines, send } = await start();
-  const admin = createAdmin(listener.mesh);
-  onTestFinished(() => admin.close());
+  const admin = closedLater(createAdmin(listener.mesh));
   registerListenerMetrics(admin.registry, listener.server);
   await send("CLIENT", "SETNAME", "worker");
   await send("LPUSH", "queue", "secret");

@@ -1,9 +1,8 @@
 /** Renewals of the idle time that wait for each other, and the long leases that outlive them. */
 import { createMemoryStorage, type Mesh, type MeshOptions } from "session-mesh";
-import { createTestCluster } from "session-mesh/testing";
 import { describe, expect, test } from "vitest";
 import { Keyspace } from "../../../packages/sidecar/src/keyspace/keyspace.js";
-import { recordEvents, whenOver } from "../../kit/index.js";
+import { recordEvents, startCluster } from "../../kit/index.js";
 import { startRedis } from "../../simulation/apps/integrations/connections.js";
 
 const IDLE_MS = 400_000;
@@ -12,15 +11,11 @@ const STEP_MS = IDLE_MS / 20;
 const OPTIONS = { idleMs: IDLE_MS, ackDeadlineMs: 60_000, limits: { suspectFloorMs: 60_000 } };
 
 async function start(nodes = 2, options: Pick<MeshOptions, "storage"> = {}) {
-  const cluster = await createTestCluster({ nodes, mesh: { ...OPTIONS, ...options } });
-  whenOver(() => cluster.close());
+  const cluster = await startCluster({ nodes, mesh: { ...OPTIONS, ...options } });
   const { clock } = cluster;
   const nodeOf = (mesh: Mesh) => {
-    const keyspace = new Keyspace(
-      mesh,
-      {},
-      { wallMs: () => clock.now(), elapsedMs: () => clock.now() },
-    );
+    const time = { wallMs: () => clock.now(), elapsedMs: () => clock.now() };
+    const keyspace = new Keyspace(mesh, {}, time);
     const connection = startRedis(keyspace)();
     const call = async (line: string) => (await connection(line.split(" ")))[0] as unknown[];
     const ended = (port = 1) => keyspace.sessions.leases.watch(-port, port, () => {});

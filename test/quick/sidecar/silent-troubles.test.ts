@@ -1,10 +1,10 @@
 /** Troubles that leave an app server without sessions while the cluster looks well. */
 import { join } from "node:path";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { watchCrashes } from "../../../packages/sidecar/src/daemon/crashes.js";
 import { openListenerOn } from "../../kit/sidecars/redis-listener.js";
-import { CuttableNetwork, startNode, tempFolder } from "../../kit/index.js";
-import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { closedLater, CuttableNetwork, startNode, tempFolder } from "../../kit/index.js";
+import { callOnce, RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 const start = () => startNode({ transport: new CuttableNetwork().transport("a"), log: () => {} });
 
@@ -12,8 +12,7 @@ const start = () => startNode({ transport: new CuttableNetwork().transport("a"),
 function skipper(clock: { now(): number }): (ms: number) => void {
   const now = clock.now.bind(clock);
   let skippedMs = 0;
-  const spy = vi.spyOn(clock, "now").mockImplementation(() => now() + skippedMs);
-  onTestFinished(() => spy.mockRestore());
+  vi.spyOn(clock, "now").mockImplementation(() => now() + skippedMs);
   return (ms) => void (skippedMs += ms);
 }
 
@@ -21,15 +20,10 @@ test.each([
   { settings: { password: "the right one" }, text: "wrong password" },
   { settings: { clientsMax: 0 }, text: "clientsMax" },
 ])("refusals for $text are a problem only while they keep coming", async ({ settings, text }) => {
-  const listener = await openListenerOn(await start(), { settings });
-  onTestFinished(() => listener.close());
+  const listener = closedLater(await openListenerOn(await start(), { settings }));
   const skip = skipper(performance);
   const problems = () => listener.mesh.problems.list().filter(({ id }) => id === "clients-refused");
-  const knock = async (): Promise<void> => {
-    const client = await RespConnection.open(listener);
-    await client.call("AUTH", "another").catch(() => {});
-    client.close();
-  };
+  const knock = () => callOnce(listener, ["AUTH", "another"]).catch(() => {});
   await knock();
   skip(6_000);
   await knock();
@@ -79,12 +73,11 @@ test.each([
   const lines: string[] = [];
   const log = (line: string): void => void lines.push(line);
   const mesh = await startNode({ transport: new CuttableNetwork().transport("a"), log });
-  const listener = await openListenerOn(mesh, {});
-  onTestFinished(() => listener.close());
+  const listener = closedLater(await openListenerOn(mesh, {}));
   const client = await RespConnection.open(listener);
-  for (const command of first) await client.call(...command.split(" "));
+  for (const command of first) await client.say(command);
   skip(15 * DAY * 1_000);
-  for (const command of later) await client.call(...command.split(" "));
+  for (const command of later) await client.say(command);
   client.close();
   expect(lines.filter((line) => line.includes("SM_KEY_ENDS_EARLY"))).toHaveLength(count);
 });

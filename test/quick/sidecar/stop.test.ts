@@ -10,19 +10,13 @@ import {
   openListenerOn,
   openLinkedListeners,
 } from "../../kit/sidecars/redis-listener.js";
-import { startNode, until, whenOver } from "../../kit/index.js";
+import { closedLater, startNode, until, whenOver } from "../../kit/index.js";
 import { exchange, openMemcached } from "../../kit/sidecars/memcached-listener.js";
 import { ask, RawClient } from "../../kit/sidecars/raw-client.js";
 
-function closedLater(listener: TestListener): TestListener {
-  whenOver(listener.close);
-  return listener;
-}
-
 /** A client that stays connected after its commands. */
 async function connect({ port }: TestListener, ...commands: string[]): Promise<RawClient> {
-  const client = await RawClient.open({ port });
-  whenOver(() => client.close());
+  const client = closedLater(await RawClient.open({ port }));
   for (const [index, command] of commands.entries()) {
     client.send(`${command}\r\nECHO done${index}\r\n`);
     await client.until(`done${index}\r\n`);
@@ -32,8 +26,7 @@ async function connect({ port }: TestListener, ...commands: string[]): Promise<R
 
 function passMinute(): void {
   const now = performance.now.bind(performance);
-  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + 60_000);
-  whenOver(() => clock.mockRestore());
+  vi.spyOn(performance, "now").mockImplementation(() => now() + 60_000);
 }
 
 /** Resolves to the exit code. */

@@ -1,26 +1,16 @@
 /** How sidecars carry the questions by which Tomcats take turns. */
-import { createMemoryNetwork, createMesh } from "session-mesh";
 import { expect, test } from "vitest";
-import { until, whenOver } from "../../kit/index.js";
-import { untilLinked } from "../../kit/nodes/links.js";
-import { type TestListener, openListenerOn } from "../../kit/sidecars/redis-listener.js";
+import { closedLater, until, whenOver } from "../../kit/index.js";
+import { openLinkedListeners, type TestListener } from "../../kit/sidecars/redis-listener.js";
 import { ask, frame, RawClient } from "../../kit/sidecars/raw-client.js";
 
 const MINUTE_MS = "60000";
 
 /** By default, no Tomcat counts as frozen on a busy machine. */
 async function openListeners(suspectFloorMs = 60_000): Promise<[TestListener, TestListener]> {
-  const network = createMemoryNetwork();
-  const open = async (node: string, seeds: string[]): Promise<TestListener> => {
-    const options = { transport: network.transport(node), node, seeds, limits: { suspectFloorMs } };
-    const listener = await openListenerOn(await createMesh(options));
-    whenOver(listener.close);
-    return listener;
-  };
-  const first = await open("a", []);
-  const second = await open("b", [first.mesh.address]);
-  await untilLinked(first.mesh, second.mesh);
-  return [first, second];
+  const listeners = await openLinkedListeners(undefined, { limits: { suspectFloorMs } });
+  for (const { close } of listeners) whenOver(close);
+  return listeners;
 }
 
 async function listen(
@@ -28,8 +18,7 @@ async function listen(
   group = "shop",
   waitMs = MINUTE_MS,
 ): Promise<RawClient> {
-  const client = await RawClient.open({ port });
-  whenOver(() => client.close());
+  const client = closedLater(await RawClient.open({ port }));
   client.send(frame("MESH.LISTEN", group, waitMs));
   await client.until("+OK\r\n");
   return client;

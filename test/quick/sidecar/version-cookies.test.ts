@@ -1,21 +1,15 @@
 /** The version cookies that a sidecar gives Tomcat's users. */
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { openLinkedListeners } from "../../kit/sidecars/redis-listener.js";
-import { CuttableNetwork } from "../../kit/index.js";
-import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { closedLater, CuttableNetwork } from "../../kit/index.js";
+import { connectTo, type RespConnection } from "../../kit/sidecars/resp-connection.js";
 
 test("P5: after ten parallel writes in a cut, only the side that lacks them is stale", async () => {
   const network = new CuttableNetwork();
   const listeners = await openLinkedListeners(network);
-  onTestFinished(
-    async () => void (await Promise.all(listeners.map((listener) => listener.close()))),
-  );
-  const [near, far] = [
-    await RespConnection.open(listeners[0]),
-    await RespConnection.open(listeners[1]),
-  ];
-  const call = (client: RespConnection, line: string) =>
-    client.call(...line.split(" ")) as Promise<unknown[]>;
+  listeners.forEach(closedLater);
+  const [near, far] = [await connectTo(listeners[0]), await connectTo(listeners[1])];
+  const call = (client: RespConnection, line: string) => client.say(line) as Promise<unknown[]>;
   await vi.waitUntil(() => listeners.every(({ mesh }) => mesh.readiness().ready), 10_000);
   await call(near, "MESH.SAVE s 1800000 create SET 1 a 0");
   network.cut(["memory://a"]);

@@ -6,10 +6,10 @@ import { linesOf } from "../../../packages/session-mesh/src/command/users.js";
 import { answerOf } from "../../../packages/session-mesh/src/health/sessions/answer.js";
 import { LOGIN_PATH } from "../../../packages/sidecar/src/keyspace/logins.js";
 import { useNamesOf } from "../../../packages/sidecar/src/keyspace/session-search.js";
-import { startCluster, stopDate, whenOver } from "../../kit/index.js";
+import { closedLater, startCluster, stopDate } from "../../kit/index.js";
 import { answerFor } from "../../kit/nodes/answers.js";
 import { openListenerOn } from "../../kit/sidecars/redis-listener.js";
-import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { connectTo } from "../../kit/sidecars/resp-connection.js";
 
 const MINUTE = 60_000;
 
@@ -17,12 +17,10 @@ beforeEach(stopDate);
 
 async function sidecarOn(mesh: Mesh) {
   const clock = { wallMs: () => mesh.nowMs(), elapsedMs: () => mesh.nowMs() };
-  const listener = await openListenerOn(mesh, { clock });
-  whenOver(() => listener.close());
+  const listener = closedLater(await openListenerOn(mesh, { clock }));
   mesh.inspector.applications = listener.keyspace.applications;
   useNamesOf(listener.keyspace);
-  const connection = await RespConnection.open({ port: listener.port });
-  whenOver(() => connection.close());
+  const connection = await connectTo(listener);
   // The jar sends UTF-8.
   const redis = {
     call: (...words: string[]) =>

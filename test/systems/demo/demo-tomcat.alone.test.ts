@@ -4,12 +4,12 @@
  */
 import { type ChildProcess, execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdtemp, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { Program, stopChild, until } from "../../kit/index.js";
+import { sharedFolder } from "../../kit/runner/shared-setup.js";
 
 const MAIN = fileURLToPath(new URL("../../../apps/demo/dist/tomcat/main.js", import.meta.url));
 const SLOW_MACHINE_MS = 600_000;
@@ -26,12 +26,7 @@ const NEEDED = {
 const missing = Object.entries(NEEDED).filter(([, file]) => !existsSync(file));
 const whyNot = `needs the Debian packages ${missing.map(([name]) => name).join(", ")}`;
 
-let folder = "";
-
-beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "demo-tomcat-test-"));
-});
-afterAll(() => rm(folder, { recursive: true }));
+const folder = sharedFolder();
 
 /** Everything that the demo starts has a path below `temp` in its command line. */
 function start(args: readonly string[], temp = folder, env: NodeJS.ProcessEnv = {}): Program {

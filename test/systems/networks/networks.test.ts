@@ -95,72 +95,56 @@ describe.skipIf(reason !== undefined)("five processes on five machines", () => {
   ];
 
   for (const { name, ...trial } of faults) {
-    test(
-      `P1, P3, P5, P8, P9: nothing is lost by ${name}`,
-      async () => expect(await lab.brokenBy(trial)).toEqual([]),
-      SLOW_MACHINE_MS,
-    );
+    test(`P1, P3, P5, P8, P9: nothing is lost by ${name}`, async () =>
+      expect(await lab.brokenBy(trial)).toEqual([]));
   }
 
-  test(
-    "P1, P3, P5, P8, P9: nothing is lost by kill -9 during a cut",
-    async () => {
-      const broken = await lab.brokenBy({
-        fault: async () => {
-          await cutInHalves();
-          await sleep(CUT_MS / 4);
-          await lab.kill(4);
-          await sleep(CUT_MS / 2);
-          await lab.network.heal();
-          await lab.start(4);
-        },
-      });
-      expect(broken).toEqual([]);
-    },
-    SLOW_MACHINE_MS,
-  );
+  test("P1, P3, P5, P8, P9: nothing is lost by kill -9 during a cut", async () => {
+    const broken = await lab.brokenBy({
+      fault: async () => {
+        await cutInHalves();
+        await sleep(CUT_MS / 4);
+        await lab.kill(4);
+        await sleep(CUT_MS / 2);
+        await lab.network.heal();
+        await lab.start(4);
+      },
+    });
+    expect(broken).toEqual([]);
+  });
 });
 
 describe.skipIf(reason !== undefined)("three processes on three machines", () => {
   let lab: Lab | undefined;
   afterEach(() => lab?.close(), SLOW_MACHINE_MS);
 
-  test(
-    "P1, P3, P5, P8, P9: nothing is lost over links with 50 ms of delay",
-    async () => {
-      lab = await Lab.open({ machines: 3, delayMs: 50 });
-      const startedAtMs = performance.now();
-      await new Browser().ask(lab.nodes[0]!.place, "/cart", { item: "alone" });
-      expect(performance.now() - startedAtMs).toBeGreaterThan(100);
-      expect(await lab.brokenBy({ fault: () => sleep(CUT_MS / 2) })).toEqual([]);
-    },
-    SLOW_MACHINE_MS,
-  );
+  test("P1, P3, P5, P8, P9: nothing is lost over links with 50 ms of delay", async () => {
+    lab = await Lab.open({ machines: 3, delayMs: 50 });
+    const startedAtMs = performance.now();
+    await new Browser().ask(lab.nodes[0]!.place, "/cart", { item: "alone" });
+    expect(performance.now() - startedAtMs).toBeGreaterThan(100);
+    expect(await lab.brokenBy({ fault: () => sleep(CUT_MS / 2) })).toEqual([]);
+  });
 
-  test(
-    "the checker detects a process that claims acknowledgements it never received",
-    async () => {
-      const settingsOf = (index: number): object =>
-        index === 2 ? { acks: 0, claimedAcks: 1 } : {};
-      const canary = await Lab.open({ machines: 3, settingsOf });
-      lab = canary;
-      const broken = await canary.brokenBy({
-        fault: async (crowd) => {
-          // The others may log out before anybody misses their writes.
-          const stayer = crowd.invite(1)[0]!;
-          await crowd.ask(stayer, canary.nodes[0]!, "/login", stayer.nextItem());
-          await crowd.ask(stayer, canary.nodes[2]!, "/");
-          await canary.network.cut([2], [0, 1]);
-          // Else its kernel delivers after the heal what the process wrote before it died.
-          await canary.untilSomeoneIsDown();
-          await crowd.ask(stayer, canary.nodes[2]!, "/cart", stayer.nextItem());
-          await canary.kill(2);
-          await canary.network.heal();
-          await canary.start(2);
-        },
-      });
-      expect(broken.join("\n")).toContain("a write is lost");
-    },
-    SLOW_MACHINE_MS,
-  );
+  test("the checker detects a process that claims acknowledgements it never received", async () => {
+    const settingsOf = (index: number): object => (index === 2 ? { acks: 0, claimedAcks: 1 } : {});
+    const canary = await Lab.open({ machines: 3, settingsOf });
+    lab = canary;
+    const broken = await canary.brokenBy({
+      fault: async (crowd) => {
+        // The others may log out before anybody misses their writes.
+        const stayer = crowd.invite(1)[0]!;
+        await crowd.ask(stayer, canary.nodes[0]!, "/login", stayer.nextItem());
+        await crowd.ask(stayer, canary.nodes[2]!, "/");
+        await canary.network.cut([2], [0, 1]);
+        // Else its kernel delivers after the heal what the process wrote before it died.
+        await canary.untilSomeoneIsDown();
+        await crowd.ask(stayer, canary.nodes[2]!, "/cart", stayer.nextItem());
+        await canary.kill(2);
+        await canary.network.heal();
+        await canary.start(2);
+      },
+    });
+    expect(broken.join("\n")).toContain("a write is lost");
+  });
 });

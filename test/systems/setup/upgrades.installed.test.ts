@@ -8,11 +8,11 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Cart } from "../../kit/crowd/cart.js";
 import { Crowd } from "../../kit/crowd/crowd.js";
 import { startCustomers, startHastyShoppers } from "../../kit/crowd/example-shop.js";
-import { MINUTES, QUICK_JVM, until, whenOver } from "../../kit/index.js";
+import { closedLater, MINUTES, QUICK_JVM, until, whenOver } from "../../kit/index.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import { BOOT_4, Builder } from "../../kit/sites/spring-boot/build.js";
 import { think } from "../../kit/sites/thinking.js";
-import { PREVIOUS } from "../compat/versions/build-release.js";
+import { PREVIOUS } from "../compat/versions/build-previous.js";
 import { blocks, NEW_CHECK, setUpByGuide, untilPasses } from "../site/guide-site.js";
 import { hasHistory, previousPackage } from "../site/previous-package.js";
 import { PlainSite, whyNoPlainSite } from "./plain-site.js";
@@ -93,8 +93,7 @@ describe.skipIf(whyNot)("a site of the previous release", { timeout: 15 * MINUTE
     await site.onAll(
       "systemctl stop tomcat10 apache2; session-mesh tomcat uninstall --discard-sessions",
     );
-    const builder = new Builder();
-    whenOver(() => builder.close());
+    const builder = closedLater(new Builder());
     const jar = await builder.build(BOOT_4, { sources: ["hasty"] });
     const older = join(site.folder, "previous.jar");
     copyFileSync(await builder.withRelease(jar, PREVIOUS), older);

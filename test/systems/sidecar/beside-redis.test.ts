@@ -1,5 +1,5 @@
 /** What a connection says of itself: the same bytes as a real Redis 7.0 answers, command by command. */
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { startRedis, type RedisServer } from "../../kit/sidecars/redis.js";
 import { type TestListener, openListener } from "../../kit/sidecars/redis-listener.js";
 import { frame, RawClient } from "../../kit/sidecars/raw-client.js";
@@ -143,8 +143,7 @@ describe.skipIf(!redis)(`a connection beside Redis${reason}`, () => {
 
   test.each(Object.entries(SCRIPTS))("%s", async (_name, script) => {
     // A slice that ends within a script sends the replies so far, which a refused browser never gets.
-    const clock = vi.spyOn(performance, "now").mockReturnValue(performance.now());
-    onTestFinished(() => clock.mockRestore());
+    vi.spyOn(performance, "now").mockReturnValue(performance.now());
     const sent = script.map((line) => (typeof line === "string" ? line : frame(...line))).join("");
     const [theirs, ours] = await Promise.all(
       [redisPort, listener.port].map((port) => talk(port, sent)),

@@ -5,7 +5,7 @@ import { Redis } from "ioredis-5";
 import { describe, expect, test } from "vitest";
 import { startRedis } from "../../kit/sidecars/redis.js";
 import { missing } from "../../kit/processes/debian.js";
-import { freePort, runNode, tempFolder, until, whenOver } from "../../kit/index.js";
+import { freePort, runNode, stoppedLater, tempFolder, until, whenOver } from "../../kit/index.js";
 import { BUILT, startPatientSidecars } from "../../kit/sidecars/sidecars.js";
 
 const BYTES = Buffer.from([0, 255, 13, 10, 200]);
@@ -37,8 +37,7 @@ describe.skipIf(skipped)(`import and export${skipped}`, () => {
     "move keys with their lifetimes, and report what they skip",
     { timeout: 120_000 },
     async () => {
-      const server = (await startRedis())!;
-      whenOver(() => server.stop());
+      const server = stoppedLater((await startRedis())!);
       const redis = connect(server.url);
       await Promise.all(
         Array.from({ length: 500 }, (_, n) => redis.set(`sess:${n}`, `user ${n}`, "EX", 1_800)),
@@ -149,8 +148,7 @@ describe.skipIf(skipped)(`import and export${skipped}`, () => {
       expect(await importFrom(first.port)).toMatch(
         new RegExp(`^1 [^]*Copied 2 keys[^]*shard 127.0.0.1:${second.port} .* not copied`),
       );
-      const replica = (await startRedis("--replicaof", "127.0.0.1", second.port))!;
-      whenOver(() => replica.stop());
+      const replica = stoppedLater((await startRedis("--replicaof", "127.0.0.1", second.port))!);
       expect(await importFrom(new URL(replica.url).port)).toMatch(/^1 [^]*cut off from its master/);
     },
   );

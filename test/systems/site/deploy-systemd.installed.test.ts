@@ -24,7 +24,7 @@ import { SystemdSite } from "../../kit/sites/systemd-site.js";
 import { ROOT } from "../../kit/sources.js";
 import { buildWars, withAddresses } from "./deploy-shop.js";
 import { copyPackages, guide, guideBlock } from "../../kit/sites/machines.js";
-import { PREVIOUS_VERSION } from "../compat/versions/build-release.js";
+import { PREVIOUS_VERSION } from "../compat/versions/build-previous.js";
 import { untilPasses, whyNoSite } from "./guide-site.js";
 import { previousPackage } from "./previous-package.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect } from "vitest";
 import { Crowd } from "../../kit/crowd/crowd.js";
+import { startShoppers } from "../../kit/crowd/example-shop.js";
 import { listen, MINUTES, Program, until } from "../../kit/index.js";
 import { blocksOf, sectionOf } from "../../kit/manual.js";
 import { inClone, siteCommand, writeTools } from "../../kit/sites/shipped-scripts.js";
@@ -46,6 +47,10 @@ export function untilPasses(server: SystemdServer, script: string): Promise<unkn
   return until(`${script} passes on ${server.address}`, passes, 3 * MINUTES);
 }
 
+export function untilReady(server: SystemdServer): Promise<unknown> {
+  return untilPasses(server, `curl -fs '${READY}'`);
+}
+
 /** Joins two machines, and connects their Tomcats. Returns what each `tomcat install` said. */
 export async function setUpByGuide(one: SystemdServer, two: SystemdServer): Promise<string[]> {
   await one.run(guide("session-mesh init"));
@@ -56,7 +61,7 @@ export async function setUpByGuide(one: SystemdServer, two: SystemdServer): Prom
     outputs.push(await server.run(guide("session-mesh tomcat install --restart")));
     server.write("/etc/apache2/shop.conf", PROXY_LINES);
     await server.run("systemctl reload apache2");
-    await untilPasses(server, `curl -fs '${READY}'`);
+    await untilReady(server);
   }
   return outputs;
 }
@@ -65,6 +70,14 @@ export async function setUpByGuide(one: SystemdServer, two: SystemdServer): Prom
 export function expectServed(users: Crowd | undefined): void {
   expect(users?.requests).toBeGreaterThan(100);
   expect(users?.takeFaults().slice(0, 10)).toEqual([]);
+}
+
+/** No request fails while users shop during the chore. */
+export async function servedDuring<T>(url: string, chore: () => Promise<T>): Promise<T> {
+  const users = startShoppers(url);
+  const result = await chore().finally(() => users.leave());
+  expectServed(users);
+  return result;
 }
 
 /** Whether a user keeps the cart who fills it on the Tomcat at one address and goes to another. */

@@ -4,7 +4,7 @@ import { mkdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connectorXml, EAGER, tempFolder, until, writeTomcatBase } from "../../kit/index.js";
-import { jarsOf, type Release, TomcatFactory } from "../../kit/sites/tomcats.js";
+import { jarsOf, type TomcatVersion, TomcatFactory } from "../../kit/sites/tomcats.js";
 import type { Server } from "../../kit/sites/machines.js";
 
 export const BASE = "/srv/tomcat";
@@ -50,12 +50,12 @@ export class PlainTomcat {
   }
 
   /** Replaces the machine's last one. Its instance's name keeps their sessions apart. */
-  async start(release: Release, setup: Setup = {}): Promise<void> {
+  async start(version: TomcatVersion, setup: Setup = {}): Promise<void> {
     const { apps = ["shop"], host = "", inEngine = "", files = {}, prepare = ":" } = setup;
-    const [folder, factory] = [tempFolder(), new TomcatFactory(release)];
+    const [folder, factory] = [tempFolder(), new TomcatFactory(version)];
     const base = join(folder, "tomcat");
     // As in Apache's download, where `install` reads the version from catalina.jar.
-    const jars = jarsOf(release).map((jar) => [
+    const jars = jarsOf(version).map((jar) => [
       `lib/${basename(jar).replace(/^tomcat\d+-/, "")}`,
       jar,
     ]);

@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { scratchDirectory } from "../../kit/index.js";
 import { oneAtATime } from "../../kit/runner/one-at-a-time.js";
 import { ROOT } from "../../kit/sources.js";
-import { PREVIOUS } from "../compat/versions/build-release.js";
+import { PREVIOUS } from "../compat/versions/build-previous.js";
 import { pack } from "../../kit/packed/packing.js";
 
 /** No test needs that release's live page or starter. */

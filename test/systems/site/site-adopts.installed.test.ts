@@ -69,8 +69,8 @@ describe.skipIf(whyNot)("a live site", { timeout: 10 * MINUTES }, () => {
     expectShown("TOMCAT-BY-HAND", "2. Install the package", installed);
     await one.run(`curl -fs -b jar -c jar -d '${LOGIN}' localhost/shop/
       curl -fs -b jar -d action=add localhost/shop/`);
-    const surveyed = await one.run(guide("session-mesh tomcat check"));
-    expectShown("TOMCAT-BY-HAND", "3. Check your application", surveyed);
+    const checked = await one.run(guide("session-mesh tomcat check"));
+    expectShown("TOMCAT-BY-HAND", "3. Check your application", checked);
     await one.run(guide("session-mesh init"));
     two.write("/root/join-token", one.read("/etc/session-mesh/join-token"));
     await two.run(guide("session-mesh join"));

@@ -7,19 +7,18 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { MINUTES } from "@session-mesh/rig";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { startShoppers } from "../../kit/crowd/example-shop.js";
 import { ROOT } from "../../kit/sources.js";
 import { INSTALLED } from "../../kit/sites/shipped-scripts.js";
 import { ANSIBLE, runTasks } from "./ansible.js";
 import {
   blocks,
-  expectServed,
   expectWell,
   GuideSite,
   NEW_CHECK,
   PROXY_LINES,
-  READY,
+  servedDuring,
   untilPasses,
+  untilReady,
   whyNoSite,
 } from "./guide-site.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
@@ -37,8 +36,6 @@ const site = new GuideSite();
 let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
 let url: string;
 
-const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
-const untilReady = (server: SystemdServer) => untilPasses(server, `curl -fs '${READY}'`);
 const nameOf = (server: SystemdServer) => /"node": "(.*)"/.exec(server.read(CONFIG))![1];
 const startsOf = (server: SystemdServer) =>
   server.run("systemctl show -p InvocationID session-mesh");
@@ -53,15 +50,11 @@ const install = (file: string, flags: { off?: SystemdServer[]; strategy?: string
 async function unnoticed(chore: () => Promise<unknown>): Promise<void> {
   // Until the balancer has noticed what came before.
   await sleep(6_000);
-  const users = startShoppers(url);
-  try {
-    await sleep(2_000);
-    await chore();
-    await sleep(4_000);
-  } finally {
-    await users.leave();
-  }
-  expectServed(users);
+  await servedDuring(url, () =>
+    sleep(2_000)
+      .then(chore)
+      .then(() => sleep(4_000)),
+  );
 }
 
 describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
@@ -70,7 +63,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     for (const server of [one, two]) server.write("/etc/apache2/shop.conf", PROXY_LINES);
     copyFileSync(join(site.folder, "shop-2.war"), join(site.folder, "shop.war"));
     // Ansible takes a host's address from its default route.
-    await onBoth(`ip route add default via ${site.network.hub.address}; cp shop-2.war shop.war
+    await site.onAll(`ip route add default via ${site.network.hub.address}; cp shop-2.war shop.war
       systemctl enable tomcat10 apache2; systemctl start apache2`);
   }, 10 * MINUTES);
 
@@ -80,13 +73,13 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     const { code, output } = await install(newPackage(), { strategy: "free" });
     expect(code, output).not.toBe(0);
     expect(output).toMatch(/need `strategy: linear`.*\nERROR.*not supported in the free strategy/);
-    await onBoth("test ! -e /etc/session-mesh; test ! -e /usr/bin/session-mesh");
+    await site.onAll("test ! -e /etc/session-mesh; test ! -e /usr/bin/session-mesh");
   });
 
   test("is installed and founded by Ansible", async () => {
     const { code, output } = await install(hasHistory ? await previousPackage() : newPackage());
     expect(code, output).toBe(0);
-    await onBoth("session-mesh tomcat install; systemctl start tomcat10");
+    await site.onAll("session-mesh tomcat install; systemctl start tomcat10");
     await Promise.all([one, two].map(untilReady));
     url = await site.balanceBy(NEW_CHECK);
     await expectWell(one);
@@ -134,7 +127,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
       until [ "$(systemctl is-active tomcat10)" = deactivating ]; do kill -0 $command; sleep 0.1; done
       kill -${signal} $command; wait $command; systemctl is-active tomcat10`;
     // This makes a restart necessary even without an upgrade.
-    await onBoth("echo >>/var/lib/tomcat10/lib/session-mesh-tomcat10.jar");
+    await site.onAll("echo >>/var/lib/tomcat10/lib/session-mesh-tomcat10.jar");
     await Promise.all([one.run(interrupted("HUP")), two.run(interrupted("INT"))]);
     await Promise.all([one, two].map(untilReady));
   });
@@ -178,7 +171,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
 
   test("takes the release back on both machines, and fails no request", async () => {
     await unnoticed(() => site.run(TAKE_BACK));
-    await onBoth("curl -si localhost/shop/cart | grep -q 'Shop-Version: 1'");
+    await site.onAll("curl -si localhost/shop/cart | grep -q 'Shop-Version: 1'");
   });
 
   test("says so if a run finds Tomcat stopped, and starts nothing", async () => {

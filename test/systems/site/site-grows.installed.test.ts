@@ -43,12 +43,10 @@ let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
 let users: Crowd | undefined;
 let installed = "";
 
-const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
-
 describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
   beforeAll(async () => {
     [one, two] = (await site.open(2)) as [SystemdServer, SystemdServer];
-    await onBoth(`cp shop-1.war ${WEBAPPS}/ROOT.war; cp shop-2.war shop.war
+    await site.onAll(`cp shop-1.war ${WEBAPPS}/ROOT.war; cp shop-2.war shop.war
       systemctl start tomcat10 apache2; ${guide("apt install").replace(/_\S+\.deb/, "_*.deb")}`);
     for (const server of [one, two]) await untilPasses(server, "curl -fs localhost/shop/cart");
     [, installed = ""] = await setUpByGuide(one, two);
@@ -136,7 +134,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
       /404.*old health check.*log in again.*Stopped Tomcat.*\/shop serves/s,
     );
     expect(outputs).toEqual([warning, warning]);
-    await onBoth(`${REMOVE.trim()} -y; test ! -e /usr/bin/session-mesh`);
+    await site.onAll(`${REMOVE.trim()} -y; test ! -e /usr/bin/session-mesh`);
     for (let user = 0; user < 2; user++) {
       const browser = new Browser();
       for (const count of ["1", "2"])
@@ -145,6 +143,6 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
           text: count,
         });
     }
-    await onBoth("curl -fs localhost/shop/cart");
+    await site.onAll("curl -fs localhost/shop/cart");
   });
 });

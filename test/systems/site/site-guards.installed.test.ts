@@ -3,14 +3,13 @@ import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTES } from "@session-mesh/rig";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { startShoppers } from "../../kit/crowd/example-shop.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
 import {
-  expectServed,
   GuideSite,
   NEW_CHECK,
   PROXY_LINES,
   READY,
+  servedDuring,
   untilPasses,
   WEBAPPS,
   whyNoSite,
@@ -27,23 +26,15 @@ const site = new GuideSite();
 let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
 let url: string;
 
-const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
 const atTerminal = (command: string) => `script -qfec 'exec ${command}' screen`;
 const untilTells = (server: SystemdServer, fact: string) =>
   untilPasses(server, `curl -fsi -H 'Session-Mesh-Roll: 1' '${READY}' | grep -q '${fact}'`);
-
-async function unnoticed<T>(chore: () => Promise<T>): Promise<T> {
-  const users = startShoppers(url);
-  const result = await chore().finally(() => users.leave());
-  expectServed(users);
-  return result;
-}
 
 describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
   beforeAll(async () => {
     [one, two] = (await site.open(2)) as [SystemdServer, SystemdServer];
     for (const server of [one, two]) server.write("/etc/apache2/shop.conf", PROXY_LINES);
-    await onBoth("systemctl start tomcat10 apache2; dpkg -i session-mesh_*.deb");
+    await site.onAll("systemctl start tomcat10 apache2; dpkg -i session-mesh_*.deb");
     await one.run("session-mesh init");
     await two.run("session-mesh join", one.read("/etc/session-mesh/join-token"));
     for (const server of [one, two])
@@ -85,7 +76,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     url = await site.balanceBy(NEW_CHECK.replace("cookie two", "$& disabled"));
     await untilPasses(one, "session-mesh status >said && grep -q 'health checks.*stopped' said");
     const refusal = { code: 1, outputs: [], output: expect.stringContaining("only 10.0.0.1, so") };
-    await unnoticed(async () => {
+    await servedDuring(url, async () => {
       expect(await site.try(RESTART)).toMatchObject(refusal);
       await two.run("systemctl restart tomcat10");
       await untilTells(two, "serving=");
@@ -95,7 +86,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
 
   test("restarts without a message or a failed request right after a maintenance", async () => {
     url = await site.balanceBy(NEW_CHECK);
-    expect(await unnoticed(() => site.try(RESTART))).toMatchObject({ code: 0, output: "" });
+    expect(await servedDuring(url, () => site.try(RESTART))).toMatchObject({ code: 0, output: "" });
   });
 
   test("keeps its last Tomcat in `tomcat install --restart`", async () => {
@@ -104,12 +95,12 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     expect((await one.try(INSTALL)).output).toContain("SM_RELEASE_LAST_RESTART");
     await two.run("systemctl start tomcat10");
     await untilTells(two, "checks=regular");
-    await unnoticed(() => one.run(INSTALL));
+    await servedDuring(url, () => one.run(INSTALL));
     await untilTells(one, "checks=regular");
   });
 
   test("is not restarted during a partition, but lets a roll repair that", async () => {
-    await onBoth(`nft 'add table inet cut; add chain inet cut in { type filter hook input priority 0; }'
+    await site.onAll(`nft 'add table inet cut; add chain inet cut in { type filter hook input priority 0; }'
       nft add rule inet cut in iif != lo tcp dport 7946 drop`);
     await untilTells(one, "peers=0");
     expect(await site.try(RESTART)).toMatchObject({
@@ -130,21 +121,21 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
   });
 
   test("fails no request if the command copies a WAR into the running Tomcats", async () => {
-    await unnoticed(() => site.run(`${ROLL} cp shop-2.war ${WEBAPPS}/shop.war`));
-    await onBoth("curl -si localhost/shop/cart | grep -q 'Shop-Version: 2'");
+    await servedDuring(url, () => site.run(`${ROLL} cp shop-2.war ${WEBAPPS}/shop.war`));
+    await site.onAll("curl -si localhost/shop/cart | grep -q 'Shop-Version: 2'");
   });
 
   test("fails no request if Apache redirects to an error page while Tomcat is away", async () => {
-    await onBoth(`echo 'ErrorDocument 503 http://status.example.com/' >>/etc/apache2/shop.conf
+    await site.onAll(`echo 'ErrorDocument 503 http://status.example.com/' >>/etc/apache2/shop.conf
       systemctl reload apache2`);
-    await unnoticed(() => site.run(RESTART));
+    await servedDuring(url, () => site.run(RESTART));
     for (const server of [one, two]) server.write("/etc/apache2/shop.conf", PROXY_LINES);
-    await onBoth("systemctl reload apache2");
+    await site.onAll("systemctl reload apache2");
   });
 
   test("stops a deploy after the host that got another job's WAR", async () => {
     copyFileSync(join(site.folder, "shop-1.war"), join(site.folder, "shop.war"));
-    await onBoth("cp shop-2.war shop.war");
+    await site.onAll("cp shop-2.war shop.war");
     const { code, output, outputs } = await site.try("session-mesh deploy shop.war");
     expect(output).toContain("10.0.0.1 has deployed another shop.war");
     expect([code, outputs.length]).toEqual([1, 1]);
@@ -152,7 +143,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
 
   test("keeps its second host if the command breaks the application, even with --force", async () => {
     const command = `systemctl stop tomcat10; cp shop-broken.war ${WEBAPPS}/shop.war; systemctl start tomcat10`;
-    expect(await unnoticed(() => site.try(`${ROLL} --force '${command}'`))).toMatchObject({
+    expect(await servedDuring(url, () => site.try(`${ROLL} --force '${command}'`))).toMatchObject({
       code: 1,
       outputs: [""],
       output: expect.stringContaining("served on 10.0.0.1 has failed"),

@@ -5,21 +5,20 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { MINUTES } from "@session-mesh/rig";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { Crowd } from "../../kit/crowd/crowd.js";
-import { startShoppers } from "../../kit/crowd/example-shop.js";
 import { sectionOf } from "../../kit/manual.js";
 import { ANSIBLE, runTasks } from "./ansible.js";
 import {
   blocks,
   canMove,
-  expectServed,
   expectStatusTrue,
   expectWell,
   GuideSite,
   NEW_CHECK,
   PROXY_LINES,
   READY,
+  servedDuring,
   untilPasses,
+  untilReady,
   whyNoSite,
 } from "./guide-site.js";
 import type { SystemdServer } from "../../kit/sites/machines-systemd.js";
@@ -46,11 +45,9 @@ if (whyNot) process.stderr.write(`The chores of the guide's site are not tested:
 const site = new GuideSite();
 let [one, two, three] = [] as unknown as [SystemdServer, SystemdServer, SystemdServer];
 let url: string;
-let users: Crowd | undefined;
 let [firstToken, firstKey] = ["", ""];
 
 const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
-const untilReady = (server: SystemdServer) => untilPasses(server, `curl -fs '${READY}'`);
 const runAnsible = (flags: { off?: SystemdServer[]; limit?: SystemdServer } = {}) =>
   runTasks(site.folder, { group: [one, two], ...flags });
 
@@ -71,18 +68,10 @@ async function rebuild(server: SystemdServer): Promise<void> {
     rm -rf ${FILES} /var/lib/tomcat10/conf/session-mesh-key`);
 }
 
-/** No request fails while users shop during the chore. */
 async function unnoticed(chore: () => Promise<unknown>): Promise<void> {
   // Until the balancer has taken both Tomcats back.
   await sleep(6_000);
-  users = startShoppers(url);
-  try {
-    await sleep(2_000);
-    await chore();
-  } finally {
-    await users.leave();
-  }
-  expectServed(users);
+  await servedDuring(url, () => sleep(2_000).then(chore));
 }
 
 describe.skipIf(whyNot)("the guide's site", { timeout: 20 * MINUTES }, () => {
@@ -94,10 +83,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 20 * MINUTES }, () => {
       systemctl enable tomcat10 apache2; systemctl start apache2`);
   }, 10 * MINUTES);
 
-  afterAll(async () => {
-    await users?.leave();
-    await site.close();
-  }, MINUTES);
+  afterAll(() => site.close(), MINUTES);
 
   test("is not founded by Ansible while a host is off, whatever the limit", async () => {
     expect(await runAnsible({ off: [two], limit: one })).toEqual({

@@ -40,8 +40,6 @@ const site = new GuideSite();
 let [one, two] = [] as unknown as [SystemdServer, SystemdServer];
 let users: Crowd | undefined;
 
-const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
-
 /** Fills a cart, and lets `verify` watch a restart of both Tomcats as that user. */
 async function verifyRestart(url: string, flag = ""): Promise<unknown> {
   const [browser, cookies] = [new Browser(), join(site.folder, "cookie.txt")];
@@ -59,7 +57,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
   beforeAll(async () => {
     [one, two] = (await site.open(2)) as [SystemdServer, SystemdServer];
     const first = hasHistory ? "./previous.deb" : "./session-mesh_*.deb";
-    await onBoth(`systemctl start tomcat10 apache2
+    await site.onAll(`systemctl start tomcat10 apache2
       ${guide("apt install").replace(/\S+\.deb/, first)}`);
     for (const server of [one, two]) await untilPasses(server, "curl -fs localhost/shop/cart");
   }, 10 * MINUTES);
@@ -85,15 +83,15 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     await untilPasses(two, "session-mesh doctor | grep -q 'gets a health check every'");
     users = startShoppers(url);
     // A site that installed by hand takes these steps in each Manager's `keyFile`.
-    await onBoth(`echo ${NEW_KEY} >>${KEY_FILE}`);
+    await site.onAll(`echo ${NEW_KEY} >>${KEY_FILE}`);
     expect(await verifyRestart(url)).toMatchObject({ ok: true, isLoginTested: true });
-    await onBoth(`sed -i '1{h;d};2G' ${KEY_FILE}`);
+    await site.onAll(`sed -i '1{h;d};2G' ${KEY_FILE}`);
     await site.run(RESTART);
     // The old key is removed when its sessions have ended.
     await users.leave();
     expectServed(users);
     users = startShoppers(url);
-    await onBoth(`sed -i 2d ${KEY_FILE}`);
+    await site.onAll(`sed -i 2d ${KEY_FILE}`);
   });
 
   test.skipIf(!hasHistory)("keeps its users and its key through the upgrade", async () => {
@@ -103,7 +101,7 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
     outputs.push(...(await site.run(upgrade, two.address)));
     await expectWell(two);
     expect(outputs.filter((each) => each.includes("key stays as it is"))).toHaveLength(2);
-    expect(await onBoth(`cat ${KEY_FILE}`)).toEqual([`${NEW_KEY}\n`, `${NEW_KEY}\n`]);
+    expect(await site.onAll(`cat ${KEY_FILE}`)).toEqual([`${NEW_KEY}\n`, `${NEW_KEY}\n`]);
     expectServed(users);
   });
 
@@ -112,10 +110,10 @@ describe.skipIf(whyNot)("the guide's site", { timeout: 10 * MINUTES }, () => {
       const [copy = ""] = /cp [^`]+/.exec(await server.run("session-mesh tomcat install")) ?? [];
       expect(await server.run(`${copy}; session-mesh tomcat install`)).not.toContain("Warning");
     }
-    await onBoth("cp shop-2.war shop.war");
+    await site.onAll("cp shop-2.war shop.war");
     copyFileSync(join(site.folder, "shop-2.war"), join(site.folder, "shop.war"));
     await site.run(DEPLOY);
-    await onBoth("curl -si localhost/shop/cart | grep -q 'Shop-Version: 2'");
+    await site.onAll("curl -si localhost/shop/cart | grep -q 'Shop-Version: 2'");
     await expectWell(one);
     expectServed(users);
   });

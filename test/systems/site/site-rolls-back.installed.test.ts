@@ -19,6 +19,7 @@ import {
   READY,
   setUpByGuide,
   untilPasses,
+  untilReady,
   WEBAPPS,
   whyNoSite,
 } from "./guide-site.js";
@@ -40,8 +41,6 @@ let url: string;
 let customers: Crowd | undefined;
 let hasty: Crowd | undefined;
 
-const onBoth = (script: string) => Promise.all([one.run(script), two.run(script)]);
-
 async function arrive(): Promise<Crowd> {
   const arrived = (customers = startCustomers(url));
   await until("the customers have logged in", () => arrived.counts.logins >= 10, MINUTES);
@@ -59,22 +58,22 @@ async function rollTo(deb: string, command: string): Promise<void> {
 
 async function deploy(war: string): Promise<void> {
   copyFileSync(join(site.folder, war), join(site.folder, "shop.war"));
-  await onBoth(`cp ${war} shop.war`);
+  await site.onAll(`cp ${war} shop.war`);
   await site.run("session-mesh deploy shop.war");
-  await onBoth(`cmp ${war} ${WEBAPPS}/shop.war`);
+  await site.onAll(`cmp ${war} ${WEBAPPS}/shop.war`);
 }
 
 describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }, () => {
   beforeAll(async () => {
     [one, two] = (await site.open(2)) as [SystemdServer, SystemdServer];
-    await onBoth(`sed -i '/<Engine name="Catalina" defaultHost="localhost">/i ${CONNECTOR}' /etc/tomcat10/server.xml
+    await site.onAll(`sed -i '/<Engine name="Catalina" defaultHost="localhost">/i ${CONNECTOR}' /etc/tomcat10/server.xml
       a2enmod proxy_ajp jk; systemctl start tomcat10 apache2; dpkg -i previous.deb`);
     execFileSync("dpkg-deb", ["--extract", await previousPackage(), join(site.folder, "previous")]);
     await setUpByGuide(one, two);
     for (const [index, server] of [one, two].entries()) {
       server.write("/etc/apache2/shop.conf", AJP_LINES[index]!);
       await server.run("systemctl restart apache2");
-      await untilPasses(server, `curl -fs '${READY}'`);
+      await untilReady(server);
       await server.run("curl -fs localhost/shop");
       expect((await server.run("curl -fs localhost/shop/?padding=9000")).length).toBeGreaterThan(
         9_000,
@@ -96,7 +95,7 @@ describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }
     // The machine that runs the upgrade still has the previous package.
     site.main = join(site.folder, "previous/usr/lib/session-mesh/dist/main.js");
     await rollTo("session-mesh_*.deb", UPGRADE);
-    await onBoth(`test ! -e ${INSTALLED}/roll.sh`);
+    await site.onAll(`test ! -e ${INSTALLED}/roll.sh`);
     // Both modules must pass on the header of a roll, in each direction.
     const script = "curl -fs -H 'Session-Mesh-Roll: 1' -D -";
     for (const server of [one, two])

@@ -1,4 +1,4 @@
-/** From the survey to an update, for a Tomcat behind a link that systemd runs with Apache's scripts. */
+/** From `tomcat check` to an update, for a Tomcat behind a link that systemd runs with Apache's scripts. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -48,12 +48,12 @@ describe.skipIf(whyNot)("a tarball's Tomcat", { timeout: 6 * MINUTES }, () => {
 
   afterAll(() => site?.close(), MINUTES);
 
-  test("is not surveyed without autoDeploy", async () => {
+  test("is not checked without autoDeploy", async () => {
     await tomcat.start("10", { unit, host: 'autoDeploy="false"' });
     expect(await run(CHECK)).toMatch(/^exit 2.*autoDeploy.*SM_SURVEY_FAILED/s);
   });
 
-  test("is surveyed before init, and keeps nothing of that, even after Ctrl-C", async () => {
+  test("is checked before init, and keeps nothing of that, even after Ctrl-C", async () => {
     await tomcat.start("9", { unit, apps: ["shop", "mail"] });
     expect(await run(CHECK)).toMatch(/^exit 2.*SM_SURVEY_NO_SESSIONS/s);
     await tomcat.get("/shop/login");
@@ -147,7 +147,7 @@ describe.skipIf(whyNot)("a tarball's Tomcat", { timeout: 6 * MINUTES }, () => {
         for (const { app, odd, cart } of users)
           expect(await tomcat.get(`/${app}/`, odd)).toBe(`ada ${cart}`);
         expect(await tomcat.leftovers()).toBe("");
-        // As the survey has said.
+        // As `tomcat check` has said.
         expect(await tomcat.get("/mail/beans", "new")).toContain("500");
       },
     );

@@ -6,8 +6,8 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
-import { whenOver, whyNoNamespaces } from "../../kit/index.js";
-import { hasChromium, launchChromium } from "../visualizer/browser/chromium.js";
+import { whyNoNamespaces } from "../../kit/index.js";
+import { hasChromium, startChromium } from "../visualizer/browser/chromium.js";
 import { hideVersion } from "../visualizer/browser/hide-version.js";
 import { openWatchedSite } from "./watched-site.js";
 
@@ -111,8 +111,7 @@ test.skipIf(whyNot || !hasChromium)(
   { timeout: 900_000 },
   async () => {
     const site = await openWatchedSite();
-    const browser = await launchChromium(site.one.server.namespace);
-    whenOver(() => browser.close());
+    const browser = await startChromium(site.one.server.namespace);
     const page = await browser.newPage({ viewport: { width: 1_280, height: 800 } });
     const faults: Error[] = [];
     page.on("pageerror", (error) => faults.push(error));

@@ -2,12 +2,12 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import {
+  closedLater,
   compileJava,
   packJar,
   type Program,
   SERVLET_API,
   tempFolder,
-  whenOver,
   writeFiles,
 } from "../../kit/index.js";
 import { copyPackages, openSite, type Server } from "../../kit/sites/machines.js";
@@ -109,8 +109,7 @@ export async function openWatchedSite() {
   const files = tempFolder();
   copyPackages(files, ".tar.gz");
   buildWars(files);
-  const site = await openSite(2);
-  whenOver(() => site.close());
+  const site = closedLater(await openSite(2));
   for (const file of readdirSync(files)) {
     for (const server of site.servers) server.upload(join(files, file));
   }

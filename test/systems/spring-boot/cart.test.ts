@@ -1,6 +1,6 @@
 /** The example's session bean, whose list merges, on two sides of a network partition. */
 import { describe, expect, test } from "vitest";
-import { MINUTES, whenOver } from "../../kit/index.js";
+import { closedLater, MINUTES, whenOver } from "../../kit/index.js";
 import { LinkedSidecars } from "../../kit/sidecars/linked-sidecars.js";
 import { BOOTS, Builder } from "../../kit/sites/spring-boot/build.js";
 import { type App, missing, Shopper, Site } from "../../kit/sites/spring-boot/site.js";
@@ -11,8 +11,7 @@ describe.skipIf(missing).each(BOOTS)("Boot %s", { timeout: 10 * MINUTES }, (boot
     whenOver(() => builder.close());
     whenOver(() => links.stop());
     const jar = await builder.build(boot);
-    const site = await Site.openLinked(links);
-    whenOver(() => site.close());
+    const site = closedLater(await Site.openLinked(links));
     const apps = await site.startBoth(jar);
     const user = new Shopper(...apps.map(({ url }) => url));
     await user.logIn();

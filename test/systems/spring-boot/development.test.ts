@@ -2,7 +2,7 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { MINUTES, Program, QUICK_JVM, whenOver } from "../../kit/index.js";
+import { MINUTES, Program, QUICK_JVM, stoppedLater } from "../../kit/index.js";
 import { BOOT_3, BOOTS, Builder, starter } from "../../kit/sites/spring-boot/build.js";
 import { missing, Shopper } from "../../kit/sites/spring-boot/site.js";
 
@@ -29,9 +29,7 @@ describe.skipIf(missing).each(BOOTS)("on Boot %s", { timeout: 10 * MINUTES }, (b
   let cwd: string;
 
   function run(command: string, ...words: string[]): Program {
-    const program = new Program(command, words, { cwd, env: ENVIRONMENT, detached: true });
-    whenOver(() => program.stop());
-    return program;
+    return stoppedLater(new Program(command, words, { cwd, env: ENVIRONMENT, detached: true }));
   }
 
   beforeAll(async () => {

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import {
   catalinaArguments,
+  closedLater,
   connectorXml,
   EAGER,
   freePort,
@@ -24,8 +25,7 @@ import { jarsOf } from "../../kit/sites/tomcats.js";
 const WHOLE = "customer=1 invoice=1 player=1 product=1";
 
 function build(boot: string): Promise<string> {
-  const builder = new Builder();
-  whenOver(() => builder.close());
+  const builder = closedLater(new Builder());
   const dependencies = [starter("data-jpa"), "com.h2database:h2"];
   return builder.build(boot, { sources: ["entities"], dependencies });
 }
@@ -59,8 +59,7 @@ async function startPlainTomcat(jar: string): Promise<{ base: string; url: strin
 
 describe.skipIf(missing)("JPA entities", { timeout: 15 * MINUTES }, () => {
   test("the log of Spring Boot names exactly what a failover then loses", async () => {
-    const site = await Site.open();
-    whenOver(() => site.close());
+    const site = closedLater(await Site.open());
     const [one, other] = await site.startBoth(await build(BOOT_4));
     const user = new Shopper(one.url);
     await user.logIn();

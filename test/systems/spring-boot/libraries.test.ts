@@ -1,7 +1,7 @@
 /** The rows of the Spring Boot guide's table: real libraries on two copies, without stickiness. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { freePort, MINUTES, whenOver } from "../../kit/index.js";
-import { hasChromium, launchChromium } from "../visualizer/browser/chromium.js";
+import { closedLater, freePort, MINUTES } from "../../kit/index.js";
+import { hasChromium, startChromium } from "../visualizer/browser/chromium.js";
 import {
   BOOT_3,
   BOOT_4,
@@ -40,8 +40,7 @@ let site: Site;
 
 /** Opens the page on one copy, and clicks its button on each in turn. Returns the count reached. */
 async function countClicks(apps: readonly App[], path: string): Promise<number> {
-  const browser = await launchChromium();
-  whenOver(() => browser.close());
+  const browser = await startChromium();
   const page = await browser.newPage();
   const [{ url: origin }] = apps as [App];
   let at = 0;
@@ -122,8 +121,7 @@ describe.skipIf(missing)("on two copies", { timeout: 15 * MINUTES }, () => {
 
   test("an OAuth2 login begins on one and ends on the other", async () => {
     const jar = await builder.build(BOOT_4, { dependencies: [starter("oauth2-client")] });
-    const provider = await Provider.start();
-    whenOver(() => provider.close());
+    const provider = closedLater(await Provider.start());
     const apps = await site.startBoth(jar, () => provider.client);
     const user = new Shopper(...apps.map(({ url }) => url));
     const follow = async (path: string) => (await user.ask(302, path)).headers.get("location")!;

@@ -2,7 +2,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { MINUTES, QUICK_JVM, tempFolder, whenOver, whyNoNamespaces } from "../../kit/index.js";
+import { closedLater, MINUTES, QUICK_JVM, tempFolder, whyNoNamespaces } from "../../kit/index.js";
 import { copyPackages, openSite, type Server } from "../../kit/sites/machines.js";
 import { BOOT_4, Builder } from "../../kit/sites/spring-boot/build.js";
 import { missing } from "../../kit/sites/spring-boot/site.js";
@@ -16,11 +16,9 @@ test.skipIf(missing || whyNot)(
   async () => {
     const out = tempFolder();
     copyPackages(out, ".deb");
-    const builder = new Builder();
-    whenOver(() => builder.close());
+    const builder = closedLater(new Builder());
     const jar = await builder.build(BOOT_4);
-    const site = await openSite(2);
-    whenOver(() => site.close());
+    const site = closedLater(await openSite(2));
     const [one, two] = site.servers as [Server, Server];
     for (const server of [one, two]) {
       for (const file of [jar, join(out, readdirSync(out)[0]!)]) server.upload(file);

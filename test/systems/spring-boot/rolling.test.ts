@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Crowd } from "../../kit/crowd/crowd.js";
-import { MINUTES, READINESS_PATH, until, whenOver } from "../../kit/index.js";
+import { closedLater, MINUTES, READINESS_PATH, until, whenOver } from "../../kit/index.js";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { BOOT_3, BOOT_4, Builder } from "../../kit/sites/spring-boot/build.js";
 import { type App, missing, Shopper, Site } from "../../kit/sites/spring-boot/site.js";
@@ -44,8 +44,7 @@ describe.skipIf(missing)("the example", { timeout: 10 * MINUTES }, () => {
     async (boot, context) => {
       context.skip(!IS_EXHAUSTIVE && boot === BOOT_4, "users.test.ts restarts Boot 4");
       const jar = await builder.build(boot, { sources: ["probe"] });
-      const site = await Site.open();
-      whenOver(() => site.close());
+      const site = closedLater(await Site.open());
       const apps = await site.startBoth(jar);
       const direct = new Shopper(...apps.map(({ url }) => url));
       await direct.logIn();

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { Browser, MINUTES, READINESS_PATH, until, whenOver } from "../../kit/index.js";
+import { Browser, closedLater, MINUTES, READINESS_PATH, until } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
 import { BOOT_3, BOOT_4, Builder, starter } from "../../kit/sites/spring-boot/build.js";
 import { missing, PASSWORD, Shopper, Site } from "../../kit/sites/spring-boot/site.js";
@@ -113,8 +113,7 @@ describe.skipIf(missing)("the starter", { timeout: 10 * MINUTES }, () => {
   test.each([BOOT_3, BOOT_4])("reports the sidecar to Actuator on Boot %s", async (boot) => {
     const dependencies = [starter("actuator")];
     const built = boot === BOOT_3 ? jar : await builder.build(boot, { dependencies });
-    const own = await Site.open();
-    whenOver(() => own.close());
+    const own = closedLater(await Site.open());
     const { program } = await own.start(built, 0, {
       "management.endpoint.health.show-components": "always",
       "management.server.address": "127.0.0.1",

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { MINUTES, READINESS_PATH, until } from "../../kit/index.js";
 import { LinkedSidecars } from "../../kit/sidecars/linked-sidecars.js";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
-import { PREVIOUS, PREVIOUS_VERSION } from "../compat/versions/build-release.js";
+import { PREVIOUS, PREVIOUS_VERSION } from "../compat/versions/build-previous.js";
 import { BOOTS, Builder, starter } from "../../kit/sites/spring-boot/build.js";
 import { type Action, admin, Device, play } from "./devices.js";
 import { Provider } from "./provider.js";

@@ -83,7 +83,7 @@ export function attributes(cluster: () => Cluster): void {
 
   describe("cookies", () => {
     test("tokens have the attributes of the session cookie", async () => {
-      const { newer, sidecars, release } = cluster();
+      const { newer, sidecars, version } = cluster();
       const page = await whilePaused(sidecars.slice(0, 1), () =>
         new Browser().get(newer, "set?name=x&value=1"),
       );
@@ -96,7 +96,7 @@ export function attributes(cluster: () => Cluster): void {
       );
       expect(session).toContain("Domain=shop.example");
       // Debian's Tomcat 9 is older than this attribute.
-      if (release !== "9") expect(session).toContain("Partitioned");
+      if (version !== "9") expect(session).toContain("Partitioned");
       expect(token?.sort()).toEqual([...session, "Max-Age=60"].sort());
     });
 

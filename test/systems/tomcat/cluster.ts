@@ -3,11 +3,11 @@
  * runs version 2 and keeps what cannot be carried to itself.
  */
 import { type Sidecar, startSidecars } from "../../kit/sidecars/sidecars.js";
-import { type Release, type Tomcat, TomcatFactory } from "../../kit/sites/tomcats.js";
+import { type TomcatVersion, type Tomcat, TomcatFactory } from "../../kit/sites/tomcats.js";
 
 /** What the suites run against. */
 export interface Cluster {
-  readonly release: Release;
+  readonly version: TomcatVersion;
   readonly factory: TomcatFactory;
   readonly sidecars: readonly Sidecar[];
   readonly first: Tomcat;
@@ -21,8 +21,8 @@ export interface Cluster {
 const PATIENT = { ackDeadlineMs: 5_000 };
 
 /** Starts all of it. */
-export async function startTomcats(release: Release): Promise<Cluster> {
-  const factory = new TomcatFactory(release);
+export async function startTomcats(version: TomcatVersion): Promise<Cluster> {
+  const factory = new TomcatFactory(version);
   const sidecars: Sidecar[] = [];
   const stop = async (): Promise<void> => {
     await factory.close();
@@ -39,7 +39,7 @@ export async function startTomcats(release: Release): Promise<Cluster> {
       factory.start(b, { manager }),
       factory.start(c, { manager: other, version: 2, attributes }),
     ]);
-    return { release, factory, sidecars, first, second, newer, stop };
+    return { version, factory, sidecars, first, second, newer, stop };
   } catch (error) {
     await stop();
     throw error;

@@ -1,9 +1,8 @@
 /** The jars: what `session-mesh tomcat-jar` writes, and that one source gives the same for either Tomcat. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import {
   compileJar,
   librariesOf,
@@ -11,20 +10,20 @@ import {
   TomcatJarError,
   tomcatLibraries,
 } from "@session-mesh/tomcat";
+import { sharedFolder } from "../../kit/runner/shared-setup.js";
 import { ROOT } from "../../kit/sources.js";
 import { missingFor } from "../../kit/sites/tomcats.js";
 
 const missing = missingFor("9") ?? missingFor("10");
 if (missing !== undefined) process.stderr.write(`the jars for Tomcat are not made: ${missing}\n`);
 
-const directory = mkdtempSync(join(tmpdir(), "session-mesh-jars-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = sharedFolder();
 
 describe.skipIf(missing !== undefined)("the jars", { timeout: 120_000 }, () => {
   test("are byte for byte the same classes for Tomcat 9 and 10.1, and run on Java 8", () => {
-    const [nine, ten] = TOMCATS.map((release) => {
-      const file = join(directory, `${release}.jar`);
-      compileJar(file, tomcatLibraries(release));
+    const [nine, ten] = TOMCATS.map((version) => {
+      const file = join(directory, `${version}.jar`);
+      compileJar(file, tomcatLibraries(version));
       return classesOf(file);
     }) as [Map<string, Buffer>, Map<string, Buffer>];
     expect(nine.size).toBeGreaterThan(10);
@@ -37,7 +36,6 @@ describe.skipIf(missing !== undefined)("the jars", { timeout: 120_000 }, () => {
 
   test("are compiled in a path with an umlaut, even under an ASCII locale", () => {
     vi.stubEnv("LC_ALL", "C");
-    onTestFinished(() => void vi.unstubAllEnvs());
     const sources = mkdtempSync(join(directory, "Büro"));
     writeFileSync(join(sources, "A.java"), "class A {}");
     compileJar(join(sources, "a.jar"), tomcatLibraries("10"), sources);

@@ -2,8 +2,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
-import { until, whenOver } from "../../kit/index.js";
-import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { until } from "../../kit/index.js";
+import { connectTo } from "../../kit/sidecars/resp-connection.js";
 import { type Sidecar, startSidecars } from "../../kit/sidecars/sidecars.js";
 import { Browser, type Page } from "./browser.js";
 import { missingFor, type Tomcat, TomcatFactory } from "../../kit/sites/tomcats.js";
@@ -60,8 +60,7 @@ describe.skipIf(missingFor("10"))("a leased session", { timeout: 120_000 }, () =
 
   /** Uses a lease of several seconds when its renewal is due. Returns a check for that renewal. */
   async function useWhenOverdue(): Promise<() => Promise<boolean>> {
-    const redis = await RespConnection.open(near.address);
-    whenOver(() => redis.close());
+    const redis = await connectTo(near.address);
     const attempt = async () => {
       // Late in a step, the lease would end before the key's exact end has to move.
       await until("a step of the idle time begins", () => Date.now() % (IDLE_MS / 20) < 2_000);

@@ -1,15 +1,14 @@
-/** A jar of the previous release on today's sidecar, beside today's jar on a previous sidecar. */
+/** A jar of the previous version on today's sidecar, beside today's jar on a previous sidecar. */
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { DEFAULT_REDIS_SETTINGS } from "../../../packages/sidecar/src/protocols/resp/redis-settings.js";
 import { openListenerOn } from "../../kit/sidecars/redis-listener.js";
 import { scratchDirectory } from "../../kit/index.js";
 import { ROOT } from "../../kit/sources.js";
-import { buildPrevious, PREVIOUS } from "../compat/versions/build-release.js";
-import { openTwoVersions } from "../compat/versions/two-versions.js";
+import { buildPrevious, PREVIOUS } from "../compat/versions/build-previous.js";
+import { openRedisPort, openTwoVersions } from "../compat/versions/two-versions.js";
 import { Browser } from "./browser.js";
 import { missingFor, type Tomcat, TomcatFactory } from "../../kit/sites/tomcats.js";
 
@@ -20,7 +19,7 @@ const previous = await buildPrevious();
 const missing = previous ? missingFor("10") : "the repository has no history";
 if (missing !== undefined) process.stderr.write(`The previous jar is left out: ${missing}\n`);
 
-describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000 }, () => {
+describe.skipIf(missing !== undefined)("the previous version", { timeout: 60_000 }, () => {
   const cleanUps: (() => unknown)[] = [];
   let [oldJar, newJar] = [] as unknown as [Tomcat, Tomcat];
   let refusedByOld: ReadonlyMap<string, number>;
@@ -33,13 +32,7 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
     const [before, today] = [new TomcatFactory("10", join(path, SOURCES)), new TomcatFactory("10")];
     const cluster = await openTwoVersions(previous!);
     const listener = await openListenerOn(cluster.first);
-    const oldListener = new previous!.RedisServer({
-      settings: DEFAULT_REDIS_SETTINGS,
-      table: previous!.createCommandTable(),
-      keyspace: new previous!.Keyspace(cluster.old),
-      node: cluster.old.node,
-      onFailure: (failure) => expect.unreachable(String(failure)),
-    });
+    const { server: oldListener, port: oldPort } = await openRedisPort(previous!, cluster.old);
     refusedByOld = oldListener.refused.counts;
     cleanUps.push(
       cluster.close,
@@ -50,7 +43,6 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
     const keyFile = join(path, "key.txt");
     writeFileSync(keyFile, "a key that only the Tomcats know");
     const manager = { timeoutMs: 10_000, allow: "*", keyFile };
-    const oldPort = await oldListener.listen({ host: "127.0.0.1", port: 0 });
     [oldJar, newJar] = await Promise.all([
       before.start(listener.port, { manager }),
       today.start(oldPort, { manager: { ...manager, together: "org,role" } }),
@@ -135,7 +127,7 @@ describe.skipIf(missing !== undefined)("the previous release", { timeout: 60_000
     expect([...refusedByOld.keys()]).toEqual([]);
   });
 
-  test("a login crosses the releases, and the old jar's logout reaches the new one's listeners", async () => {
+  test("a login crosses the versions, and the old jar's logout reaches the new one's listeners", async () => {
     const user = new Browser();
     await user.get(oldJar, "/secure");
     await user.get(newJar, "/j_security_check", { j_username: "ada", j_password: "lovelace" });

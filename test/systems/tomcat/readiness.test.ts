@@ -3,6 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import {
+  closedLater,
   connectorXml,
   EAGER,
   freePort,
@@ -14,11 +15,10 @@ import {
 } from "../../kit/index.js";
 import { startPatientSidecars } from "../../kit/sidecars/sidecars.js";
 import { portOf } from "./cluster.js";
-import { missingFor, type Release, TomcatFactory } from "../../kit/sites/tomcats.js";
+import { missingFor, type TomcatVersion, TomcatFactory } from "../../kit/sites/tomcats.js";
 
-async function startSite(release: Release, manager = "") {
-  const factory = new TomcatFactory(release);
-  whenOver(() => factory.close());
+async function startSite(version: TomcatVersion, manager = "") {
+  const factory = closedLater(new TomcatFactory(version));
   const sidecars = await startPatientSidecars(2, { drain: { readinessDelayMs: 5_000 } });
   whenOver(() => Promise.all(sidecars.map((each) => each.stop())));
   const sidecar = sidecars[0]!;

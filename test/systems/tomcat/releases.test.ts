@@ -7,7 +7,7 @@ import { PROBE_SCENARIOS } from "./differential/probe.suite.js";
 import { text } from "./differential/scenario.js";
 import { otherHost, PASSWORD, type Site, startTomcat } from "./differential/site.js";
 import { missingFor, TomcatFactory } from "../../kit/sites/tomcats.js";
-import { RespConnection } from "../../kit/sidecars/resp-connection.js";
+import { connectTo } from "../../kit/sidecars/resp-connection.js";
 
 const START_DEADLINE_MS = 600_000;
 
@@ -38,10 +38,8 @@ describe.skipIf(missing !== undefined)("Tomcat 9 beside Tomcat 11", { timeout: 1
   test("the password in a principal of Tomcat 9 is not stored", async () => {
     const user = new Browser();
     await user.get(site[0], "/unsealed/login?name=ada");
-    const redis = await RespConnection.open((sidecars[0] as Sidecar).address);
-    await redis.call("AUTH", SIDECAR_PASSWORD);
+    const redis = await connectTo((sidecars[0] as Sidecar).address, SIDECAR_PASSWORD);
     const stored = String(await redis.call("HGETALL", `tomcat:/unsealed:${user.id}`));
-    redis.close();
     expect(stored).toContain("realm.Staff");
     expect(stored).not.toContain(PASSWORD);
   });
@@ -50,8 +48,7 @@ describe.skipIf(missing !== undefined)("Tomcat 9 beside Tomcat 11", { timeout: 1
     const [first, second] = site.map(otherHost) as unknown as Site;
     const user = new Browser();
     await user.get(first, "/set?name=x&value=url");
-    const redis = await RespConnection.open((sidecars[0] as Sidecar).address);
-    await redis.call("AUTH", SIDECAR_PASSWORD);
+    const redis = await connectTo((sidecars[0] as Sidecar).address, SIDECAR_PASSWORD);
     const fill = (n: number) => redis.call("SET", `ballast:${n}`, "x".repeat(100_000));
     for (let n = 0; await fill(n).catch(() => false);) n++;
     await redis.call("APPEND", "ballast:0", "x".repeat(100_000));
@@ -62,7 +59,6 @@ describe.skipIf(missing !== undefined)("Tomcat 9 beside Tomcat 11", { timeout: 1
       await text(user, second, "/secret/user"),
     ];
     await redis.call("FLUSHALL");
-    redis.close();
     expect([visitor.status, login.status]).toEqual([503, 200]);
     expect(seen).toEqual(["file:/shop", "grace of sales true"]);
   });

@@ -1,8 +1,8 @@
-/** Today's jar on the sealed sessions that the jars of earlier releases have stored. */
+/** Today's jar on the sealed sessions that the jars of earlier versions have stored. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, inject, test } from "vitest";
-import { tempFolder, whenOver } from "../../kit/index.js";
+import { closedLater, tempFolder } from "../../kit/index.js";
 import { TOMCAT_KEY } from "../../kit/compat/content.js";
 import { FIXTURES, goBackTo, startOn, unpack } from "../../kit/compat/fixtures.js";
 import { Browser } from "./browser.js";
@@ -18,8 +18,7 @@ test.for(inject("isSample") ? [ALL[0]!, ALL.at(-1)!] : ALL)(
   { timeout: 600_000 },
   async (fixture, { skip }) => {
     skip(missingFor("10") !== undefined, missingFor("10"));
-    const factory = new TomcatFactory("10");
-    whenOver(() => factory.close());
+    const factory = closedLater(new TomcatFactory("10"));
     const keyFile = join(tempFolder(), "key.txt");
     writeFileSync(keyFile, TOMCAT_KEY);
     goBackTo(fixture);

@@ -1,4 +1,4 @@
 /** Sessions of Tomcat 9 in the mesh. */
-import { describeTomcat } from "./release.suite.js";
+import { describeTomcat } from "./version.suite.js";
 
 describeTomcat("9");

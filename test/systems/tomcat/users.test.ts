@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { localNode } from "../../../packages/session-mesh/src/command/node-client.js";
 import { listUsers } from "../../../packages/session-mesh/src/command/users.js";
 import { userInSealed } from "../../../packages/sidecar/src/tomcat/user-names.js";
@@ -49,7 +49,6 @@ async function command(line: string): Promise<string> {
 
 afterAll(async () => {
   await Promise.all([links.stop(), factory?.close()]);
-  vi.unstubAllEnvs();
   scratch.remove();
 });
 
@@ -102,7 +101,8 @@ function containerTests(): void {
 
 describe.skipIf(missingFor("10"))("users of Tomcat", { timeout: 180_000 }, () => {
   beforeAll(async () => {
-    vi.stubEnv("SESSION_MESH_CONTROL_DIR", join(scratch.path, "control"));
+    // A stub would end with the first test.
+    process.env["SESSION_MESH_CONTROL_DIR"] = join(scratch.path, "control");
     writeFileSync(join(scratch.path, "key"), "a key that only the Tomcats know");
     factory = new TomcatFactory("10");
     const patient = { ackDeadlineMs: 10_000, limits: { redialDelayMsMax: 200 } };

@@ -1,7 +1,7 @@
 /** Before Java 24, a virtual thread that blocks under a monitor keeps its carrier. Here there are two. */
 import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
-import { whenOver } from "../../kit/index.js";
+import { closedLater, whenOver } from "../../kit/index.js";
 import { Browser } from "./browser.js";
 import { whilePaused } from "./cluster.js";
 import { meshManager, startTwoSidecars } from "./differential/mesh-site.js";
@@ -15,8 +15,7 @@ test.skipIf(missing)(
   "requests that wait for a frozen sidecar, or for each other, hold up no other request",
   { timeout: 300_000 },
   async () => {
-    const factory = new TomcatFactory("10");
-    whenOver(() => factory.close());
+    const factory = closedLater(new TomcatFactory("10"));
     const sidecars = await startTwoSidecars();
     whenOver(() => Promise.all(sidecars.map((each) => each.stop())));
     const tomcat = await startTomcat(factory, meshManager(sidecars[0]!), { isVirtual: true });

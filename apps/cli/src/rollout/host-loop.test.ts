@@ -31,8 +31,7 @@ vi.mock("./ssh.js", async (original) => ({
 
 beforeEach(() => {
   Object.assign(world, { log: [], polls: 0, onPoll: () => {}, web: new Map() });
-  const stderr = vi.spyOn(process.stderr, "write").mockReturnValue(true);
-  return () => stderr.mockRestore();
+  vi.spyOn(process.stderr, "write").mockReturnValue(true);
 });
 
 const IDLE = "serving=1 idleMs=1000";

@@ -1,12 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { tempFolder } from "../../../../test/kit/cleanup.js";
 import { loadSite, type Site, type SiteFlags } from "./site-file.js";
 
 function load(content: string | Buffer | undefined, flags: SiteFlags = {}): Site {
-  const folder = mkdtempSync(join(tmpdir(), "site-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = tempFolder();
   const file = join(folder, "site.conf");
   if (content !== undefined) writeFileSync(file, content);
   return loadSite(file, flags);

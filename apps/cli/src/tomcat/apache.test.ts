@@ -1,7 +1,5 @@
-import { afterEach, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { printApache } from "./apache.js";
-
-afterEach(() => void vi.restoreAllMocks());
 
 function membersOf(addresses: string[], port = "8080"): string[] {
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);

@@ -1,10 +1,8 @@
 /** What a shutdown does with an open event stream. */
 import { createServer, type ServerResponse } from "node:http";
-import { afterEach, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { listenOnLoopback, startNode, whenOver } from "../../../../test/kit/index.js";
 import { type DrainOnSignalOptions, drainOnSignal } from "./drain-on-signal.js";
-
-afterEach(() => void vi.unstubAllEnvs());
 
 /** Stops a lone node in development during a stream. Returns the body, or "cut off". */
 async function stopDuringStream(

@@ -2,33 +2,33 @@
 import { hasSubscribers } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { stat } from "node:fs/promises";
-import { Agent, createServer, get, type IncomingMessage, type Server } from "node:http";
+import { Agent, createServer, get, type IncomingMessage } from "node:http";
 import { connect as connectHttp2, createServer as createHttp2Server } from "node:http2";
-import { type AddressInfo, connect } from "node:net";
+import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { listenOnLoopback, SECRET, startNode, untilLinked } from "../../../../test/kit/index.js";
+import { beforeEach, describe, expect, test, vi } from "vitest";
+import {
+  listen,
+  listenOnLoopback,
+  SECRET,
+  startNode,
+  untilLinked,
+  whenOver,
+} from "../../../../test/kit/index.js";
+import { tapped } from "../../../../test/kit/transports/tap.js";
 import { type DrainOnSignalOptions, drainOnSignal } from "./drain-on-signal.js";
 import { liveness, readiness } from "./http-probes.js";
 import type { Mesh } from "../node/mesh.js";
 import type { MeshOptions } from "../settings/options.js";
 import { createMemoryStorage } from "../storage/memory.js";
-import type { ConnectionListener, Transport } from "../transports/transport.js";
 import { createMemoryNetwork, type MemoryNetwork } from "../transports/memory.js";
 
 const SIGNAL = "SIGUSR2";
 
 let network: MemoryNetwork;
-let undo: (() => void)[];
-let agents: Agent[];
 
 beforeEach(() => {
   network = createMemoryNetwork();
-  [undo, agents] = [[], []];
-});
-afterEach(() => {
-  for (const step of undo) step();
-  for (const agent of agents) agent.destroy();
 });
 
 async function node(name: string, seeds: string[] = [], options: MeshOptions = {}): Promise<Mesh> {
@@ -37,18 +37,7 @@ async function node(name: string, seeds: string[] = [], options: MeshOptions = {
   return startNode({ acks: 0, ...own });
 }
 
-interface Leaving {
-  readonly mesh: Mesh;
-  readonly server: Server;
-  readonly url: string;
-  readonly lines: string[];
-  readonly exits: number[];
-  readonly exited: Promise<number>;
-  /** Finishes the requests to /slow. */
-  finishSlow(): void;
-}
-
-async function app(mesh: Mesh, options: DrainOnSignalOptions = {}): Promise<Leaving> {
+async function app(mesh: Mesh, options: DrainOnSignalOptions = {}) {
   const slow: (() => void)[] = [];
   const ready = readiness(mesh);
   const server = createServer((request, response) => {
@@ -56,7 +45,7 @@ async function app(mesh: Mesh, options: DrainOnSignalOptions = {}): Promise<Leav
     else if (request.url === "/slow") slow.push(() => response.end("slow"));
     else response.end("quick");
   });
-  await listenOnLoopback(server);
+  const url = await listen(server);
   const lines: string[] = [];
   const exits: number[] = [];
   const exited = new Promise<number>((resolve) => {
@@ -66,13 +55,9 @@ async function app(mesh: Mesh, options: DrainOnSignalOptions = {}): Promise<Leav
     };
     const log = (line: string): void => void lines.push(line);
     const timing = { readinessDelayMs: 200, deadlineMs: 3_000 };
-    undo.push(drainOnSignal(mesh, server, { ...timing, signals: [SIGNAL], exit, log, ...options }));
+    whenOver(drainOnSignal(mesh, server, { ...timing, signals: [SIGNAL], exit, log, ...options }));
   });
-  undo.push(() => {
-    server.close();
-    server.closeAllConnections();
-  });
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  /** Finishes the requests to /slow. */
   const finishSlow = (): void => {
     for (const finish of slow.splice(0)) finish();
   };
@@ -81,7 +66,7 @@ async function app(mesh: Mesh, options: DrainOnSignalOptions = {}): Promise<Leav
 
 function keepAliveAgent(): Agent {
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
-  agents.push(agent);
+  whenOver(() => agent.destroy());
   return agent;
 }
 
@@ -95,39 +80,6 @@ async function fetchFrom(url: string, agent?: Agent) {
 }
 
 const send = (): void => void process.emit(SIGNAL);
-
-/** A transport that can stop hearing while its connections stay open, as a frozen process does. */
-class Ear implements Transport {
-  readonly isLoopback = true;
-  readonly #transport: Transport;
-  isDeaf = false;
-
-  constructor(transport: Transport) {
-    this.#transport = transport;
-  }
-
-  listen(accepted: Parameters<Transport["listen"]>[0]): Promise<string> {
-    return this.#transport.listen((connection) => this.#listener(accepted(connection)));
-  }
-
-  dial(address: string, dial: Parameters<Transport["dial"]>[1]): void {
-    this.#transport.dial(address, {
-      opened: (connection) => this.#listener(dial.opened(connection)),
-      failed: (detail) => dial.failed(detail),
-    });
-  }
-
-  close(): Promise<void> {
-    return this.#transport.close();
-  }
-
-  #listener(listener: ConnectionListener): ConnectionListener {
-    return {
-      received: (frame) => (this.isDeaf ? undefined : listener.received(frame)),
-      closed: (closing) => listener.closed(closing),
-    };
-  }
-}
 
 async function pair(): Promise<[Mesh, Mesh]> {
   const a = await node("a");
@@ -243,12 +195,11 @@ describe("draining on a signal with a peer", () => {
     const server = createHttp2Server((_, response) => {
       waiting.push(() => response.end("slow"));
     });
-    await listenOnLoopback(server);
+    const port = await listenOnLoopback(server);
     const exited = new Promise<number>((exit) => {
       const timing = { readinessDelayMs: 50, deadlineMs: 20_000 };
-      undo.push(drainOnSignal(a, server, { ...timing, signals: [SIGNAL], exit, log: () => {} }));
+      whenOver(drainOnSignal(a, server, { ...timing, signals: [SIGNAL], exit, log: () => {} }));
     });
-    const { port } = server.address() as AddressInfo;
     const [idle, busy] = [1, 2].map(() => connectHttp2(`http://127.0.0.1:${port}`));
     const isLetGo = once(idle!, "close");
     const slow = busy!.request({ ":path": "/" });
@@ -278,10 +229,12 @@ describe("draining on a signal with a peer", () => {
 
   test("the node exits 1 and counts the sessions at risk when a peer does not confirm in time", async () => {
     const a = await node("a");
-    const ear = new Ear(network.transport("b"));
+    // It stops hearing while its connections stay open, as a frozen process does.
+    let isDeaf = false;
+    const ear = tapped(network.transport("b"), (frame, pass) => isDeaf || pass(frame));
     const b = await startNode({ node: "b", transport: ear, seeds: ["memory://a"], log: () => {} });
     await vi.waitFor(() => expect(a.status().members[1]?.isLinked).toBe(true));
-    ear.isDeaf = true;
+    isDeaf = true;
     for (let i = 0; i < 3; i++) await a.sessions.create().commit();
     const { exited, lines } = await app(a, { readinessDelayMs: 10, deadlineMs: 400 });
     send();
@@ -367,8 +320,8 @@ test("nothing stays subscribed after the node has closed", async () => {
   ];
   const before = subscriptions();
   const starting = node("a");
-  undo.push(drainOnSignal(starting, { signals: [SIGNAL] }));
-  undo.push(drainOnSignal(await starting, server, { signals: [SIGNAL] }));
+  whenOver(drainOnSignal(starting, { signals: [SIGNAL] }));
+  whenOver(drainOnSignal(await starting, server, { signals: [SIGNAL] }));
   expect(subscriptions()).not.toEqual(before);
   await (await starting).close();
   expect(subscriptions()).toEqual(before);
@@ -385,18 +338,13 @@ test("options that leave no time for requests are refused with the remedy", asyn
 test("liveness does not ask the peers, and answers HEAD-like probes without a body to cache", async () => {
   const a = await node("a", ["memory://nobody"]);
   const alive = liveness(a);
-  const server = createServer((request, response) => alive(request, response));
-  await listenOnLoopback(server);
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const url = await listen(createServer((request, response) => alive(request, response)));
   expect(await fetchFrom(url)).toMatchObject({ status: 200, text: '{"node":"a","alive":true}' });
   expect(a.readiness().ready).toBe(false);
-  server.close();
-  server.closeAllConnections();
 });
 
 describe("P7: the last pod", () => {
   beforeEach(() => void vi.stubEnv("KUBERNETES_SERVICE_HOST", "127.0.0.1"));
-  afterEach(() => void vi.unstubAllEnvs());
   const patient = { deadlineMs: 60_000 };
   /** The name is never looked up, since the network is in memory. */
   const ofService = { seeds: ["ws://shop.test:7946"], secret: SECRET, joinGraceMs: 0 };

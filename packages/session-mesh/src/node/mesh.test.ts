@@ -1,7 +1,7 @@
 /** Nodes end to end, in one process: real sockets on loopback, nothing replaced. */
 import { createServer } from "node:http";
 import { DEFAULT_LIMITS, type Event } from "@session-mesh/core";
-import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import {
   freePort,
@@ -11,6 +11,7 @@ import {
   recordEvents,
   SECRET,
   startNode,
+  stored,
   untilLinked,
 } from "../../../../test/kit/index.js";
 import { SessionDigester } from "../../../core/src/session/table/digests.js";
@@ -116,14 +117,12 @@ describe("three nodes", () => {
 
   test("P3: a destroyed session is destroyed everywhere, and a late write dies with it (M9)", async () => {
     const [a, b, c] = await threeNodes();
-    const session = a.sessions.create();
-    session.value.user = "ada";
-    await session.commit({ acks: "all" });
-    const late = opened(c, session.id);
-    const result = await b.sessions.destroy(session.id);
+    const id = await stored(a, { user: "ada" }, { acks: "all" });
+    const late = opened(c, id);
+    const result = await b.sessions.destroy(id);
     expect(result).toEqual({ acks: 2, degraded: false });
     for (const mesh of [a, b, c]) {
-      expect(mesh.sessions.open(session.id)).toEqual({ status: "destroyed", regeneratedAtMs: 0 });
+      expect(mesh.sessions.open(id)).toEqual({ status: "destroyed", regeneratedAtMs: 0 });
     }
     late.value.user = "eve";
     expect(await late.commit()).toMatchObject({ status: "gone" });
@@ -157,12 +156,10 @@ describe("three nodes", () => {
 
   test("P9: a joining node pulls what it does not hold yet", async () => {
     const a = await node("a");
-    const session = a.sessions.create();
-    session.value.user = "ada";
-    await session.commit({ acks: 0 });
+    const id = await stored(a, { user: "ada" }, { acks: 0 });
     const b = await node("b", { seeds: [a.address] });
     await untilLinked(a, b);
-    const result = await b.sessions.load(session.id);
+    const result = await b.sessions.load(id);
     expect(result.status).toBe("found");
     if (result.status === "found") expect(result.session.value).toEqual({ user: "ada" });
     expect(await b.sessions.load("never-made")).toEqual({ status: "absent" });
@@ -536,7 +533,6 @@ function prove(socket: WebSocket, secret: string): Promise<void> {
 test("readiness and status compute no digest until the fingerprint is read", async () => {
   const mesh = await node("a");
   const digests = vi.spyOn(SessionDigester.prototype, "ofSession");
-  onTestFinished(() => digests.mockRestore());
   await mesh.sessions.create().commit();
   mesh.readiness();
   const status = mesh.status();

@@ -3,28 +3,19 @@
  * test/processes/cluster/workers.test.ts.
  */
 import cluster from "node:cluster";
-import type { Server } from "node:http";
-import { afterEach, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
+import { closedLater } from "../../../../test/kit/cleanup.js";
 import { checkOptions } from "../settings/options.js";
 import { openPort } from "../transports/own-port.js";
 import { takeWorkerPort } from "./worker-port.js";
 
 const HOST = "127.0.0.1";
-const servers: Server[] = [];
-
-afterEach(() => {
-  vi.unstubAllEnvs();
-  for (const server of servers.splice(0)) server.close();
-});
 
 test("a worker reports the ports and the remedy when all are taken", async () => {
   const first = 28_000 + (process.pid % 100) * 16;
   for (let port = first; port < first + 16; port++) {
     // Where another program is first, that does as well.
-    await openPort({ host: HOST, port }).then(
-      (server) => servers.push(server),
-      () => {},
-    );
+    await openPort({ host: HOST, port }).then(closedLater, () => {});
   }
   vi.stubEnv("pm_id", "0");
   const options = { listen: { port: first }, workerPorts: 16 };
@@ -32,7 +23,7 @@ test("a worker reports the ports and the remedy when all are taken", async () =>
     new RegExp(`all ports from ${first} to ${first + 15} are in use. Raise \`workerPorts\``),
   );
   const seventeenth = await takeWorkerPort(checkOptions({ listen: { port: first }, log() {} }));
-  servers.push(seventeenth!.server);
+  closedLater(seventeenth!.server);
   expect(seventeenth!.options.listen).not.toMatchObject({ port: first });
 });
 

@@ -4,11 +4,11 @@
 import { once } from "node:events";
 import { createServer, request, type IncomingMessage, type ServerResponse } from "node:http";
 import http2 from "node:http2";
-import { connect, type Socket } from "node:net";
+import { connect } from "node:net";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { afterEach, expect, test } from "vitest";
-import { listenOnLoopback, until } from "../../../../test/kit/index.js";
+import { expect, test } from "vitest";
+import { listenOnLoopback, until, whenOver } from "../../../../test/kit/index.js";
 import { holdResponse } from "./hold-response.js";
 import type { HeadVerdict } from "./running-request.js";
 import type { SessionFailure } from "./session-adapter.js";
@@ -22,10 +22,6 @@ const UNSURE: HeadVerdict = {
 };
 /** The paths whose head is decided without a wait. */
 const AT_ONCE: Record<string, HeadVerdict> = { "/open": SEND, "/refused": UNSURE };
-const closers: (() => void)[] = [];
-afterEach(() => {
-  for (const close of closers.splice(0)) close();
-});
 
 function deferred<T>(): { promise: Promise<T>; resolve: (value: T) => void } {
   let resolve!: (value: T) => void;
@@ -51,7 +47,7 @@ async function start(handler: Handler, options: { heldBytesMax?: number } = {}) 
     return handler(res, req);
   });
   const port = await listenOnLoopback(server);
-  closers.push(() => (server.close(), server.closeAllConnections()));
+  whenOver(() => (server.close(), server.closeAllConnections()));
   return {
     server,
     asked,
@@ -67,23 +63,17 @@ async function start(handler: Handler, options: { heldBytesMax?: number } = {}) 
   };
 }
 
-interface RawClient {
-  socket: Socket;
-  text(): string;
-  until(pattern: RegExp): Promise<string>;
-}
-
-function raw(port: number, text: string): RawClient {
+function raw(port: number, text: string) {
   const socket = connect(port, "127.0.0.1");
   let received = "";
   socket.setEncoding("latin1").on("data", (chunk) => (received += String(chunk)));
   socket.on("error", () => {});
-  closers.push(() => socket.destroy());
+  whenOver(() => socket.destroy());
   socket.write(text);
   return {
     socket,
     text: () => received,
-    until: (pattern) =>
+    until: (pattern: RegExp) =>
       until(`the client has ${pattern}`, () => pattern.test(received) && received),
   };
 }
@@ -522,7 +512,7 @@ test("P1: over HTTP/2, a late failure resets the stream of a success", async () 
     res.writeHead(200).end("page");
   });
   const client = http2.connect(`http://127.0.0.1:${await listenOnLoopback(server)}`);
-  closers.push(() => (client.destroy(), server.close()));
+  whenOver(() => (client.destroy(), server.close()));
   await expect(once(client.request().resume(), "close")).rejects.toThrow("NGHTTP2_INTERNAL_ERROR");
 });
 

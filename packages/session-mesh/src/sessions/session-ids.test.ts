@@ -1,6 +1,6 @@
 /** Ids that record their creation time and their creator. */
 import { createHmac } from "node:crypto";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { rawIdHasher, RawIds, rawIdKeys } from "./session-ids.js";
 
 const ID_KEY = new Uint8Array(32).fill(7);
@@ -28,8 +28,7 @@ test.each([
 
 test("generated ids are unique", () => {
   // Leftovers in memory must not pass for randomness.
-  const zeroed = vi.spyOn(Buffer, "allocUnsafe").mockImplementation((size) => Buffer.alloc(size));
-  onTestFinished(() => zeroed.mockRestore());
+  vi.spyOn(Buffer, "allocUnsafe").mockImplementation((size) => Buffer.alloc(size));
   expect(new Set(Array.from({ length: 300 }, () => ids.create(BORN_MS))).size).toBe(300);
 });
 

@@ -1,7 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { type NetworkInterfaceInfo, tmpdir } from "node:os";
-import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { readFileSync } from "node:fs";
+import type { NetworkInterfaceInfo } from "node:os";
+import { expect, test } from "vitest";
+import { tempFile } from "../../../../test/kit/cleanup.js";
 import { optionsFrom } from "./environment.js";
 import { checkOptions, checkPlacement, type MeshOptions } from "./options.js";
 
@@ -108,13 +108,8 @@ test("variables override the code's options, and empty ones do not", () => {
   });
 });
 
-function fileWith(content: string, encoding: BufferEncoding): string {
-  const folder = mkdtempSync(join(tmpdir(), "session-mesh-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const file = join(folder, "secret");
-  writeFileSync(file, content, encoding);
-  return file;
-}
+const fileWith = (content: string, encoding: BufferEncoding): string =>
+  tempFile(Buffer.from(content, encoding));
 
 test.each(["utf8", "utf16le"] as const)("reads secrets in %s, without comments", (encoding) => {
   const file = fileWith(`\uFEFF# The secret of the shop\r\n${SECRET}\r\n${SECRET}!\n`, encoding);

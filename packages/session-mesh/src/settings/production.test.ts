@@ -1,9 +1,7 @@
-import { afterEach, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { whenOver } from "../../../../test/kit/index.js";
 import { checkOptions } from "./options.js";
 import { isBuild, signOfProduction } from "./production.js";
-
-afterEach(() => void vi.unstubAllEnvs());
 
 const REMOTE = { seeds: ["10.0.0.4:7946"] };
 

@@ -1,6 +1,7 @@
 /** From connections to links: nothing reaches a replica before the proof, and strangers are bounded. */
 import type { LinkId } from "@session-mesh/core";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { tapped } from "../../../../test/kit/transports/tap.js";
 import { createCredentials, Handshake } from "./handshake.js";
 import { nodeCrypto } from "./node-crypto.js";
 import { Links, proveConnection } from "./links.js";
@@ -94,40 +95,16 @@ function stranger(address: string, name = "stranger") {
 function createWire() {
   const frames: Uint8Array[] = [];
   let isAltering = false;
-  const pass = (frame: Uint8Array): Uint8Array => {
+  const tap = (frame: Uint8Array, pass: (frame: Uint8Array) => void): void => {
     frames.push(Uint8Array.from(frame));
     const isAltered = isAltering;
     isAltering = false;
-    return frame.map((byte, i) => (isAltered && i === 0 ? byte ^ 1 : byte));
+    pass(frame.map((byte, i) => (isAltered && i === 0 ? byte ^ 1 : byte)));
   };
-  const tap = (connection: Connection): Connection => ({
-    remote: connection.remote,
-    get bufferedBytes() {
-      return connection.bufferedBytes;
-    },
-    send: (frame) => connection.send(pass(frame)),
-    trust: () => connection.trust(),
-    close: (reason) => connection.close(reason),
-  });
   return {
     seen: () => Buffer.concat(frames).toString("latin1"),
     alterNext: () => void (isAltering = true),
-    wrap: (transport: Transport): Transport => ({
-      isLoopback: true,
-      listen: (accepted) => transport.listen(accepted),
-      close: () => transport.close(),
-      dial: (address, dial) =>
-        transport.dial(address, {
-          opened(connection) {
-            const listener = dial.opened(tap(connection));
-            return {
-              received: (frame) => listener.received(pass(frame)),
-              closed: (closing) => listener.closed(closing),
-            };
-          },
-          failed: (detail) => dial.failed(detail),
-        }),
-    }),
+    wrap: (transport: Transport) => tapped(transport, tap, tap),
   };
 }
 

@@ -3,18 +3,19 @@ import { once } from "node:events";
 import {
   Agent,
   createServer,
-  get,
   type IncomingMessage,
   request as httpRequest,
+  type RequestListener,
   type Server,
 } from "node:http";
-import { type AddressInfo, connect, type Socket } from "node:net";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { connect, type Socket } from "node:net";
+import { describe, expect, test, vi } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
+import { RawClient } from "../../../../test/kit/sidecars/raw-client.js";
 import { MeshError } from "../messages/mesh-error.js";
-import { listenOnLoopback } from "../../../../test/kit/index.js";
+import { closedLater, listen as listenForTest } from "../../../../test/kit/index.js";
 import { handlesOf } from "../../../../test/kit/processes/open-handles.js";
-import type { Closing, Connection, Transport } from "./transport.js";
+import type { Closing, Connection } from "./transport.js";
 import { createWebSocketTransport } from "./ws.js";
 
 const LIMITS = { frameBytesMax: 65_536 };
@@ -25,24 +26,8 @@ interface Seen {
   readonly closings: Closing[];
 }
 
-let transports: Transport[];
-let servers: Server[];
-
-beforeEach(() => {
-  transports = [];
-  servers = [];
-});
-afterEach(async () => {
-  await Promise.all(transports.map((transport) => transport.close()));
-  for (const server of servers) {
-    server.close();
-    server.closeAllConnections();
-  }
-});
-
 async function listen(place: Parameters<typeof createWebSocketTransport>[0]) {
-  const transport = createWebSocketTransport(place, LIMITS);
-  transports.push(transport);
+  const transport = closedLater(createWebSocketTransport(place, LIMITS));
   const accepted: Seen[] = [];
   const address = await transport.listen((connection) => {
     const seen: Seen = { connection, frames: [], closings: [] };
@@ -57,11 +42,11 @@ async function listen(place: Parameters<typeof createWebSocketTransport>[0]) {
 
 const listenAlone = () => listen({ host: "127.0.0.1", port: 0 });
 
-async function appServer(): Promise<{ server: Server; port: number }> {
-  const server = createServer((_request, response) => response.end("the app"));
-  servers.push(server);
-  await listenOnLoopback(server);
-  return { server, port: (server.address() as AddressInfo).port };
+async function appServer(
+  app: RequestListener = (_request, response) => response.end("the app"),
+): Promise<{ server: Server; port: number }> {
+  const server = createServer(app);
+  return { server, port: portOf(await listenForTest(server)) };
 }
 
 /** What the first line of the answer to an upgrade says. */
@@ -80,26 +65,16 @@ function upgrade(url: string, headers: Record<string, string> = {}): Promise<str
   });
 }
 
-function fetchText(url: string): Promise<string> {
-  return new Promise((resolve, reject) => {
-    get(url, (response) => {
-      let text = `${response.statusCode} `;
-      response.on("data", (chunk: Buffer) => (text += chunk.toString()));
-      response.on("end", () => resolve(text));
-    }).on("error", reject);
-  });
+async function fetchText(url: string): Promise<string> {
+  const response = await fetch(url);
+  return `${response.status} ${await response.text()}`;
 }
 
 /** Sends bytes as they are, and resolves with everything that came back once the socket is closed. */
-function sendRaw(port: number, chunks: readonly (string | Buffer)[]): Promise<string> {
-  return new Promise((resolve) => {
-    const socket = connect(port, "127.0.0.1");
-    let answer = "";
-    socket.on("data", (chunk) => (answer += chunk.toString("latin1")));
-    socket.on("error", () => {});
-    socket.on("close", () => resolve(answer));
-    for (const chunk of chunks) socket.write(chunk);
-  });
+async function sendRaw(port: number, chunks: readonly (string | Buffer)[]): Promise<string> {
+  const client = await RawClient.open({ port });
+  for (const chunk of chunks) client.send(chunk);
+  return client.untilClosed();
 }
 
 const UPGRADE =
@@ -257,13 +232,11 @@ describe("on a server shared with an app", () => {
   test.each(["h2c", "websocket"])(
     "an offer to upgrade to %s on another path is answered by the app, body and next request too",
     async (protocol) => {
-      const server = createServer(async (request, response) => {
+      const { server, port } = await appServer(async (request, response) => {
         let body = "";
         for await (const chunk of request) body += String(chunk);
         response.end(`${request.method} ${request.url} ${body};`);
       });
-      servers.push(server);
-      const port = await listenOnLoopback(server);
       await listen({ server, path: "/session-mesh" });
       const agent = new Agent({ keepAlive: true, maxSockets: 1 });
       const headers = { Connection: "Upgrade, HTTP2-Settings", Upgrade: protocol };

@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
+import { tempFolder } from "../../../../test/kit/cleanup.js";
 import type { Config } from "./config.js";
 import { ConfigError } from "./config-error.js";
 import { CONFIG_KEYS } from "./keys.js";
@@ -10,10 +10,8 @@ import { type ConfigSources, loadConfig } from "./load.js";
 let directory: string;
 
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), "session-mesh-config-"));
+  directory = tempFolder();
 });
-
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 function file(content: object | string, name = "sidecar.json"): string {
   const path = join(directory, name);

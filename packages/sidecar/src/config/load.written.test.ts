@@ -1,15 +1,14 @@
 /** Settings as people write them: read as meant, or reported by the key's name. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { sharedFolder } from "../../../../test/kit/runner/shared-setup.js";
 import { isAdmitted } from "../protocols/resp/authentication.js";
 import type { RedisSettings } from "../protocols/resp/redis-settings.js";
 import { type LoadedConfig, loadConfig } from "./load.js";
 import { guessablePasswordProblems } from "./secrets.js";
 
-const directory = mkdtempSync(join(tmpdir(), "session-mesh-written-"));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = sharedFolder();
 
 const KEY = "0123456789abcdef0123456789abcdef";
 const OTHER = "fedcba9876543210fedcba9876543210";

@@ -1,18 +1,14 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { tempFolder } from "../../../../test/kit/cleanup.js";
 import { KnownPeers } from "./known-peers.js";
 
 const [A, B] = ["ws://10.0.0.5:7946", "ws://10.0.0.6:7946"];
 const HOUR = 3_600_000;
 const START = Date.UTC(2030, 0);
 
-function newFile(): string {
-  const folder = mkdtempSync(join(tmpdir(), "session-mesh-peers-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  return join(folder, "peers.json");
-}
+const newFile = (): string => join(tempFolder(), "peers.json");
 
 const open = (file: string): KnownPeers => new KnownPeers(file, (line) => expect.fail(line));
 

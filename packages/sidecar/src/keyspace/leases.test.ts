@@ -1,6 +1,6 @@
 /** The leases of several servers on one sidecar: each hears of its own, and none is forgotten. */
 import type { Mesh, SessionId } from "session-mesh";
-import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import type { KeySession } from "./key-session.js";
 import { Leases } from "./leases.js";
 
@@ -13,7 +13,6 @@ beforeEach(() => {
   nowMs = 1;
   // A spy would record hundreds of thousands of calls.
   vi.stubGlobal("performance", { now: () => nowMs });
-  onTestFinished(() => void vi.unstubAllGlobals());
 });
 
 const COPY = { status: "held", contentVersion: "1", idleMs: IDLE_MS, expiresAtMs: 2 * IDLE_MS };

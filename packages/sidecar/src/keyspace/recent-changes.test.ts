@@ -1,21 +1,17 @@
 /** MESH.CHANGES, as a session module sees it. */
 import type { SessionId } from "session-mesh";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { closedLater } from "../../../../test/kit/cleanup.js";
 import { RecentChanges } from "./recent-changes.js";
 import { openLinkedListeners } from "../../../../test/kit/sidecars/redis-listener.js";
-import { RespConnection } from "../../../../test/kit/sidecars/resp-connection.js";
+import { connectTo } from "../../../../test/kit/sidecars/resp-connection.js";
 
 test("names each session that a peer has changed, logged out or given another id", async () => {
   const listeners = await openLinkedListeners();
-  onTestFinished(
-    async () => void (await Promise.all(listeners.map((listener) => listener.close()))),
-  );
-  const [near, far] = [
-    await RespConnection.open(listeners[0]),
-    await RespConnection.open(listeners[1]),
-  ];
-  const here = (line: string) => near.call(...line.split(" ")) as Promise<string[]>;
-  const there = (line: string) => far.call(...line.split(" "));
+  listeners.forEach(closedLater);
+  const [near, far] = [await connectTo(listeners[0]), await connectTo(listeners[1])];
+  const here = (line: string) => near.say(line) as Promise<string[]>;
+  const there = (line: string) => far.say(line);
   const versionOf = async (key: string) => (await here(`MESH.LOAD ${key} NOTOUCH`))[5] as string;
   const keys = ["kept", "changed", "ended", "renamed"];
   for (const key of keys) await there(`MESH.SAVE ${key} 60000 create NOTOKEN SET 1 a 1`);

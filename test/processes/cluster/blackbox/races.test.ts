@@ -2,7 +2,7 @@
  * Five races in which a store of whole sessions loses data, over two processes with slow links:
  * many writes, increments, pairs of writes, a logout and a redirect.
  */
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { Browser, inParallel, until } from "../../../kit/index.js";
 import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 import { Cluster, type ClusterOptions } from "../../../kit/blackbox/cluster.js";
@@ -17,6 +17,8 @@ const PATIENT = {
 };
 
 type Shown = Record<string, unknown>;
+
+vi.setConfig({ testTimeout: BUSY_MACHINE_MS });
 
 let cluster: Cluster;
 let origins: string[];
@@ -82,81 +84,65 @@ function testOverlaps(): void {
 
   const fileCount = ({ files }: Shown): number => Object.keys((files ?? {}) as object).length;
 
-  test(
-    "M1: 100 overlapping requests that each set another key keep 100 of 100",
-    async () => {
+  test("M1: 100 overlapping requests that each set another key keep 100 of 100", async () => {
+    const user = await loggedIn();
+    const requests = inParallel(100, 100, (i) =>
+      user.copy().get(`${at(i)}/races/set/k${i}?gate=keys`),
+    );
+    await untilWaiting("keys", 100);
+    await openGate("keys");
+    await requests;
+    const shown = await shownEverywhere(user, (one) => fileCount(one) === 100);
+    expect(shown.map(fileCount)).toEqual([100, 100]);
+  });
+
+  test("M8: 100 overlapping increments of a counter give 100", async () => {
+    const user = await loggedIn();
+    const requests = inParallel(100, 100, (i) =>
+      user.copy().get(`${at(i)}/races/count?gate=views`),
+    );
+    await untilWaiting("views", 100);
+    await openGate("views");
+    await requests;
+    const shown = await shownEverywhere(user, ({ views }) => views === 100);
+    expect(shown.map(({ views }) => views)).toEqual([100, 100]);
+  });
+
+  test("P2: of two overlapping requests neither loses its write, 200 times in 200", async () => {
+    const kept = await inParallel(200, 10, async (round) => {
       const user = await loggedIn();
-      const requests = inParallel(100, 100, (i) =>
-        user.copy().get(`${at(i)}/races/set/k${i}?gate=keys`),
+      const gate = `pair-${round}`;
+      const pair = ["a", "b"].map((key, i) =>
+        user.copy().get(`${at(round + i)}/races/set/${key}?gate=${gate}`),
       );
-      await untilWaiting("keys", 100);
-      await openGate("keys");
-      await requests;
-      const shown = await shownEverywhere(user, (one) => fileCount(one) === 100);
-      expect(shown.map(fileCount)).toEqual([100, 100]);
-    },
-    BUSY_MACHINE_MS,
-  );
+      await untilWaiting(gate, 2);
+      await openGate(gate);
+      await Promise.all(pair);
+      const shown = await shownEverywhere(user, (one) => fileCount(one) === 2);
+      return shown.every((one) => fileCount(one) === 2);
+    });
+    expect(kept.filter(Boolean)).toHaveLength(200);
+  });
 
-  test(
-    "M8: 100 overlapping increments of a counter give 100",
-    async () => {
+  test("P3: a logout while a slow request is in flight is final on both servers, 50 times in 50", async () => {
+    const isFinal = await inParallel(50, 10, async (round) => {
       const user = await loggedIn();
-      const requests = inParallel(100, 100, (i) =>
-        user.copy().get(`${at(i)}/races/count?gate=views`),
+      const [late, thief] = [user.copy(), user.copy()];
+      const gate = `logout-${round}`;
+      const slow = late.get(`${at(round)}/races/set/late?gate=${gate}`);
+      await untilWaiting(gate, 1);
+      await user.get(`${at(round + (round >> 1))}/races/logout`);
+      await openGate(gate);
+      await slow;
+      const shown = await Promise.all(
+        [thief, late].flatMap((one) =>
+          origins.map((origin) => one.copy().json<Shown>(`${origin}/races/read`)),
+        ),
       );
-      await untilWaiting("views", 100);
-      await openGate("views");
-      await requests;
-      const shown = await shownEverywhere(user, ({ views }) => views === 100);
-      expect(shown.map(({ views }) => views)).toEqual([100, 100]);
-    },
-    BUSY_MACHINE_MS,
-  );
-
-  test(
-    "P2: of two overlapping requests neither loses its write, 200 times in 200",
-    async () => {
-      const kept = await inParallel(200, 10, async (round) => {
-        const user = await loggedIn();
-        const gate = `pair-${round}`;
-        const pair = ["a", "b"].map((key, i) =>
-          user.copy().get(`${at(round + i)}/races/set/${key}?gate=${gate}`),
-        );
-        await untilWaiting(gate, 2);
-        await openGate(gate);
-        await Promise.all(pair);
-        const shown = await shownEverywhere(user, (one) => fileCount(one) === 2);
-        return shown.every((one) => fileCount(one) === 2);
-      });
-      expect(kept.filter(Boolean)).toHaveLength(200);
-    },
-    BUSY_MACHINE_MS,
-  );
-
-  test(
-    "P3: a logout while a slow request is in flight is final on both servers, 50 times in 50",
-    async () => {
-      const isFinal = await inParallel(50, 10, async (round) => {
-        const user = await loggedIn();
-        const [late, thief] = [user.copy(), user.copy()];
-        const gate = `logout-${round}`;
-        const slow = late.get(`${at(round)}/races/set/late?gate=${gate}`);
-        await untilWaiting(gate, 1);
-        await user.get(`${at(round + (round >> 1))}/races/logout`);
-        await openGate(gate);
-        await slow;
-        const shown = await Promise.all(
-          [thief, late].flatMap((one) =>
-            origins.map((origin) => one.copy().json<Shown>(`${origin}/races/read`)),
-          ),
-        );
-        return shown.every((one) => Object.keys(one).length === 0);
-      });
-      expect(isFinal.filter(Boolean)).toHaveLength(50);
-    },
-    BUSY_MACHINE_MS,
-  );
+      return shown.every((one) => Object.keys(one).length === 0);
+    });
+    expect(isFinal.filter(Boolean)).toHaveLength(50);
+  });
 }
 
 /** In how many of 500 redirects from one server to the other the write before it is seen there. */
@@ -190,7 +176,6 @@ function testRedirects(delaysMs = DELAYS_MS): void {
       expect(await redirectsSeen(linkDelayMs)).toBe(500);
       expect(cluster.network.chunkCount - passedBefore).toBeGreaterThan(100);
     },
-    BUSY_MACHINE_MS,
   );
 }
 
@@ -210,11 +195,8 @@ const WITHOUT_ACKS = { ...PATIENT, acks: 0 };
 
 describe("MeshStore without acknowledgements", () => {
   useCluster({ isStore: true, freshReads: false, mesh: WITHOUT_ACKS });
-  test(
-    "some redirects miss the write without fresh reads",
-    async () => expect(await redirectsSeen(10)).toBeLessThan(500),
-    BUSY_MACHINE_MS,
-  );
+  test("some redirects miss the write without fresh reads", async () =>
+    expect(await redirectsSeen(10)).toBeLessThan(500));
 });
 
 describe("MeshStore with fresh reads", () => {

@@ -9,7 +9,7 @@ import { runInNewContext } from "node:vm";
 import { createPrng } from "@session-mesh/core";
 import type { Mesh } from "session-mesh";
 import { afterEach, describe, expect, inject, test, vi } from "vitest";
-import { SECRET, startNode, untilLinked } from "../../../kit/index.js";
+import { SECRET, startNode, stored, untilLinked } from "../../../kit/index.js";
 import { Saboteur } from "./saboteurs.js";
 import { FUZZ_SEED, fuzzSeeds } from "../../../kit/fuzz/seeds.js";
 import { sendAsStrangers } from "./strangers.js";
@@ -87,11 +87,8 @@ describe.each(SEEDS)("P12: malformed frames at the mesh port, seed %i:", (seed) 
   });
 });
 
-async function write(mesh: Mesh, number: number): Promise<string> {
-  const session = mesh.sessions.create();
-  session.value["number"] = number;
-  await session.commit({ acks: 1 });
-  return session.id;
+function write(mesh: Mesh, number: number): Promise<string> {
+  return stored(mesh, { number }, { acks: 1 });
 }
 
 function expectHeld(mesh: Mesh, id: string, number: number): void {

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import type { Mesh } from "session-mesh";
 import { describe, expect, test } from "vitest";
-import { startCluster, startNode, until, whenOver } from "../../../kit/index.js";
+import { startCluster, startNode, stored, until, whenOver } from "../../../kit/index.js";
 import { retryIfBusy } from "../../../kit/runner/retry.js";
 import { ask, follow, samples, startAdmin } from "../../../kit/nodes/admin-reader.js";
 
@@ -142,8 +142,6 @@ test("a listener gets digests beside an admin server whose stream has no reader"
   await startAdmin(mesh);
   const digests: unknown[] = [];
   mesh.on("event", (event) => event.type === "session-committed" && digests.push(event.digest));
-  const session = mesh.sessions.create();
-  session.value["views"] = 1;
-  await session.commit();
+  await stored(mesh, { views: 1 });
   expect(digests).toEqual([{ a: expect.any(Number), b: expect.any(Number) }]);
 });

@@ -12,8 +12,8 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import type { Mesh } from "session-mesh";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { PATIENT, runNode, startNodes, stored, tempFolder } from "../../../kit/index.js";
+import { beforeEach, expect, test, vi } from "vitest";
+import { PATIENT, runNode, startNodes, stored, tempFolder, valueOn } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
 
 const BIN = join(ROOT, "packages/session-mesh/dist/command/bin.js");
@@ -25,16 +25,10 @@ beforeEach(() => {
   file = join(folder, "sessions.backup");
   vi.stubEnv("SESSION_MESH_CONTROL_DIR", join(folder, "control"));
 });
-afterEach(() => vi.unstubAllEnvs());
 
 async function run(...args: string[]): Promise<string> {
   const program = runNode([BIN, ...args], { stdio: ["ignore", "pipe", "pipe"] });
   return `${await program.exited} ${program.output}`;
-}
-
-function valueOn(mesh: Mesh, id: string): unknown {
-  const opened = mesh.sessions.open(id);
-  return opened.status === "found" ? opened.session.value : opened.status;
 }
 
 test("a restore gives a new cluster the sessions and logouts of a lost one", async () => {

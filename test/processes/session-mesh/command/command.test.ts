@@ -1,7 +1,7 @@
 /** The built command against real nodes, as an operator uses it. */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import fastifyCookie from "@fastify/cookie";
@@ -10,10 +10,17 @@ import fastifySession from "fastify-session-11-2";
 import { createMemoryStorage, type Mesh, type MeshOptions } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
 import { MeshStore } from "session-mesh/express-session";
-import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import { SidecarProcess } from "../../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
-import { Program, startNode, stored, whenOver } from "../../../kit/index.js";
+import {
+  closedLater,
+  Program,
+  startNode,
+  stored,
+  tempFolder,
+  whenOver,
+} from "../../../kit/index.js";
 import type { Live } from "../../../kit/races.js";
 import { atTerminal } from "../../../kit/sites/shipped-scripts.js";
 
@@ -25,13 +32,9 @@ let folder: string;
 let control: string;
 
 beforeEach(() => {
-  folder = mkdtempSync("/tmp/command-");
+  folder = tempFolder();
   control = join(folder, "control");
   vi.stubEnv("SESSION_MESH_CONTROL_DIR", control);
-  return () => {
-    vi.unstubAllEnvs();
-    rmSync(folder, { recursive: true });
-  };
 });
 
 /** Resolves with the exit code, a blank, and the output. */
@@ -82,8 +85,7 @@ test("the command finds and ends sessions, and drains any node but the last", as
 });
 
 test("the command finds and ends a session of @fastify/session 11.2 only by its current cookie", async () => {
-  const app = fastify();
-  whenOver(() => app.close());
+  const app = closedLater(fastify());
   const store = new MeshStore(await start("a"));
   const options = { secret: SHARED.secret, store, cookie: { secure: false } };
   await app.register(fastifyCookie).register(fastifySession, options as never);
@@ -152,8 +154,7 @@ test("--users prints names as text, and only through the control socket", async 
   expect(JSON.parse(json.slice(2)).users).toMatchObject([{ user, sessions: 1 }]);
   for (const hidden of [id, "sesame", "\u001b", "\u202e"])
     expect(text + json).not.toContain(hidden);
-  const admin = createAdmin(a);
-  onTestFinished(() => admin.close());
+  const admin = closedLater(createAdmin(a));
   const url = await admin.listen({ port: 0 });
   expect(await run(`sessions --users ${url}`)).toMatch(/^78 .*only on this machine/);
   expect((await fetch(`${url}/users`)).status).toBe(404);
@@ -199,8 +200,7 @@ test("an admin token lets the command report a full disk and a near limit, but n
     open: async () => Object.assign(await memory.open(), { write }),
   };
   const a = await start("a", { storage, limits: { sessionsMax: 10 } });
-  const admin = createAdmin(a, { token: SHARED.secret });
-  onTestFinished(() => admin.close());
+  const admin = closedLater(createAdmin(a, { token: SHARED.secret }));
   const url = await admin.listen({ port: 0 });
   for (let i = 0; i < 9; i++) stored(a, { user: "ada" }).catch(() => {});
   expect(await run(`status ${url}`)).toMatch(/^69 .*SESSION_MESH_ADMIN_TOKEN/);

@@ -12,10 +12,12 @@ import { createNameLookup } from "../../../../packages/session-mesh/src/transpor
 import { checkOptions } from "../../../../packages/session-mesh/src/settings/options.js";
 import { createAuthority } from "../../../kit/networks/certificates.js";
 import {
+  closedLater,
   freePort,
   peersOf,
   SECRET,
   startNode,
+  stored,
   until,
   untilLinked,
   whenOver,
@@ -77,7 +79,6 @@ describe("a name that stands for this node too", retryIfBusy("the grace is short
     const graceOf = (more: MeshOptions): number =>
       checkOptions({ seeds: ["mesh:1"], ...more }).joinGraceMs;
     vi.stubEnv("KUBERNETES_SERVICE_HOST", "");
-    whenOver(() => vi.unstubAllEnvs());
     expect([graceOf({}), graceOf({ advertise: "app-0.mesh:1" })]).toEqual([10_000, 45_000]);
     vi.stubEnv("KUBERNETES_SERVICE_HOST", "10.96.0.1");
     expect([graceOf({}), graceOf({ joinGraceMs: 5 })]).toEqual([45_000, 5]);
@@ -286,22 +287,18 @@ describe("seeds by DNS name", retryIfBusy("lookups have short intervals and time
 test("P7: a job that closes before its first lookup has ended delivers its logout", async () => {
   dns.set("mesh.test", "127.0.0.2");
   const server = await startPod("127.0.0.2");
-  const session = server.sessions.create();
-  session.value["user"] = "ada";
-  await session.commit();
+  const id = await stored(server, { user: "ada" });
   const job = await startPod("127.0.0.3");
-  await job.sessions.destroy(session.id);
+  await job.sessions.destroy(id);
   expect(await job.close()).toMatchObject({ confirmed: true });
-  expect(server.sessions.open(session.id).status).not.toBe("found");
+  expect(server.sessions.open(id).status).not.toBe("found");
 });
 
 /** `waits` records each wait of a close for its answer. */
 async function startSilentDns() {
-  const silent = createSocket("udp4").bind(0, "127.0.0.1");
-  whenOver(() => void silent.close());
+  const silent = closedLater(createSocket("udp4").bind(0, "127.0.0.1"));
   await once(silent, "listening");
   const waits = vi.spyOn(Discovery.prototype, "awaitFirstLookup");
-  whenOver(() => waits.mockRestore());
   return { discovery: { servers: [`127.0.0.1:${silent.address().port}`] }, waits };
 }
 

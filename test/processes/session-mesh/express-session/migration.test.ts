@@ -9,6 +9,7 @@ import type { Mesh } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
 import { describe, expect, test } from "vitest";
+import { overStore } from "../../../kit/nodes/express-session.js";
 import { startRedis } from "../../../kit/sidecars/redis.js";
 import { missing } from "../../../kit/processes/debian.js";
 import {
@@ -17,6 +18,7 @@ import {
   listen,
   SECRET,
   startCluster,
+  stoppedLater,
   until,
   whenOver,
 } from "../../../kit/index.js";
@@ -28,8 +30,7 @@ const cookie = { maxAge: HOUR_MS, sameSite: "strict" } as const;
 type Step = "redis" | "old decides" | "mesh decides" | "mesh" | "meshSession";
 
 async function startOldStore() {
-  const server = (await startRedis())!;
-  whenOver(() => server.stop());
+  const server = stoppedLater((await startRedis())!);
   const client = createClient({ url: server.url }).on("error", () => {});
   await client.connect();
   whenOver(() => client.destroy());
@@ -46,13 +47,7 @@ function serve(step: Step, mesh: Mesh, old: session.Store): Promise<string> {
   const sessions =
     step === "meshSession"
       ? meshSession(mesh, { name: "connect.sid", secret: SECRET, cookie, acks: "all" })
-      : session({
-          store: step === "redis" ? old : storeFor(step, mesh, old),
-          secret: SECRET,
-          cookie,
-          resave: false,
-          saveUninitialized: false,
-        });
+      : overStore(step === "redis" ? old : storeFor(step, mesh, old), { cookie });
   const app = express()
     .set("env", "test")
     .use(sessions as express.RequestHandler);
@@ -89,57 +84,53 @@ const sessionWith = (data: object, leftMs = HOUR_MS): SessionData =>
 const skipped = missing("redis-server");
 
 describe.skipIf(skipped)(`a migration${skipped}`, () => {
-  test(
-    "logs no user out and undoes no logout, on the whole way to meshSession and back",
-    { timeout: 180_000 },
-    async () => {
-      const { old, client } = await startOldStore();
-      const { nodes } = await startCluster({ nodes: 3 });
-      const origins = await Promise.all(nodes.map((mesh) => serve("redis", mesh, old)));
-      let turn = 0;
-      const anywhere = (): string => origins[turn++ % origins.length]!;
-      const users: { browser: Browser; items: string[] }[] = [];
-      const loggedOut: Browser[] = [];
-      const shop = async (user: (typeof users)[number]): Promise<void> => {
-        const item = `item-${turn}`;
-        user.items.push(item);
-        await user.browser.get(`${anywhere()}/add/${item}`);
-        for (const origin of origins)
-          expect(await user.browser.json(`${origin}/cart`)).toEqual(user.items);
-      };
-      const rollOut = async (step: Step): Promise<void> => {
-        for (const [index, mesh] of nodes.entries()) {
-          origins[index] = await serve(step, mesh, old);
-          // One logout is made on each server, of a session that began on the next.
-          for (const [at, origin] of origins.entries()) {
-            const { browser, stolen } = await logIn(origins[(at + 1) % origins.length]!);
-            expect((await browser.get(`${origin}/logout`)).status).toBe(200);
-            loggedOut.push(stolen);
-          }
-          await Promise.all(users.map(shop));
+  test("logs no user out and undoes no logout, on the whole way to meshSession and back", async () => {
+    const { old, client } = await startOldStore();
+    const { nodes } = await startCluster({ nodes: 3 });
+    const origins = await Promise.all(nodes.map((mesh) => serve("redis", mesh, old)));
+    let turn = 0;
+    const anywhere = (): string => origins[turn++ % origins.length]!;
+    const users: { browser: Browser; items: string[] }[] = [];
+    const loggedOut: Browser[] = [];
+    const shop = async (user: (typeof users)[number]): Promise<void> => {
+      const item = `item-${turn}`;
+      user.items.push(item);
+      await user.browser.get(`${anywhere()}/add/${item}`);
+      for (const origin of origins)
+        expect(await user.browser.json(`${origin}/cart`)).toEqual(user.items);
+    };
+    const rollOut = async (step: Step): Promise<void> => {
+      for (const [index, mesh] of nodes.entries()) {
+        origins[index] = await serve(step, mesh, old);
+        // One logout is made on each server, of a session that began on the next.
+        for (const [at, origin] of origins.entries()) {
+          const { browser, stolen } = await logIn(origins[(at + 1) % origins.length]!);
+          expect((await browser.get(`${origin}/logout`)).status).toBe(200);
+          loggedOut.push(stolen);
         }
-        // This user has been through the earlier steps.
-        if (users.length > 3) {
-          const [{ browser }] = users.splice(-2, 1) as [(typeof users)[number]];
-          loggedOut.push(browser.copy());
-          await browser.get(`${anywhere()}/logout`);
-        }
-        for (const origin of origins.slice(1))
-          users.push({ browser: (await logIn(origin)).browser, items: [] });
-        for (const stolen of loggedOut)
-          expect(await stolen.json(`${anywhere()}/cart`), step).toBeNull();
-      };
-      users.push({ browser: (await logIn(anywhere())).browser, items: [] });
-      const rollBack: Step[] = ["old decides", "mesh decides", "old decides", "redis"];
-      for (const step of [...rollBack, "old decides", "mesh decides", "mesh"] as const)
-        await rollOut(step);
-      await rollOut("meshSession");
-      users.push({ browser: (await logIn(anywhere(), "?remember")).browser, items: [] });
-      await client.flushAll();
-      for (const step of ["mesh", "mesh decides", "old decides", "redis"] as const)
-        await rollOut(step);
-    },
-  );
+        await Promise.all(users.map(shop));
+      }
+      // This user has been through the earlier steps.
+      if (users.length > 3) {
+        const [{ browser }] = users.splice(-2, 1) as [(typeof users)[number]];
+        loggedOut.push(browser.copy());
+        await browser.get(`${anywhere()}/logout`);
+      }
+      for (const origin of origins.slice(1))
+        users.push({ browser: (await logIn(origin)).browser, items: [] });
+      for (const stolen of loggedOut)
+        expect(await stolen.json(`${anywhere()}/cart`), step).toBeNull();
+    };
+    users.push({ browser: (await logIn(anywhere())).browser, items: [] });
+    const rollBack: Step[] = ["old decides", "mesh decides", "old decides", "redis"];
+    for (const step of [...rollBack, "old decides", "mesh decides", "mesh"] as const)
+      await rollOut(step);
+    await rollOut("meshSession");
+    users.push({ browser: (await logIn(anywhere(), "?remember")).browser, items: [] });
+    await client.flushAll();
+    for (const step of ["mesh", "mesh decides", "old decides", "redis"] as const)
+      await rollOut(step);
+  });
 
   test("sees what old servers did after a rollback to a session that the mesh had adopted", async () => {
     const { old } = await startOldStore();

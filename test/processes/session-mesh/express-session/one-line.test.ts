@@ -1,8 +1,5 @@
 /** Apps that do not await their node, and what they can learn from a store. */
-import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import express, { type RequestHandler } from "express";
 import session from "express-session";
@@ -10,7 +7,7 @@ import { type Mesh, type MeshOrPromise, readiness } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
 import { meshSession as fetchSession } from "session-mesh/fetch";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import {
   Browser,
   freePort,
@@ -21,6 +18,7 @@ import {
   runNode,
   SECRET,
   startCluster,
+  tempFolder,
   until,
 } from "../../../kit/index.js";
 
@@ -56,8 +54,7 @@ test("a CommonJS app shares its sessions by the environment, and hands them over
 });
 
 test("the sidecar's variable for storage keeps a session through a crash", async () => {
-  const dataDir = mkdtempSync(join(tmpdir(), "session-mesh-"));
-  onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }));
+  const dataDir = tempFolder();
   // The library loads `session-mesh/lmdb` by that name, which it has only where it is installed.
   const NODE_PATH = fileURLToPath(new URL("../../../node_modules", import.meta.url));
   const env = {

@@ -1,13 +1,11 @@
 /** The guides' code for libraries around Express runs, and each library finds its session. */
 import { once } from "node:events";
-import { rmSync, writeFileSync } from "node:fs";
 import { connect as connectTcp } from "node:net";
 import { join } from "node:path";
 import { connect } from "socket.io-client";
 import { expect, test } from "vitest";
 import WebSocket from "ws";
-import { ROOT } from "../../../kit/sources.js";
-import { Browser, freePort, runNode, whenOver } from "../../../kit/index.js";
+import { Browser, closedLater, freePort, runNode, tempFile, whenOver } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 
 /** Runs a section's code in one language in a process of its own, and returns its origin. */
@@ -16,15 +14,9 @@ async function startPage(section: string, language: "js" | "ts"): Promise<string
   const code = blocksOf(section, language)
     .join("\n")
     .replace("listen(3000)", `listen(${new URL(origin).port}, "127.0.0.1")`);
-  const path = join(
-    ROOT,
-    `test/processes/session-mesh/express/libraries-${process.pid}.m${language}`,
-  );
-  writeFileSync(path, code);
-  whenOver(() => rmSync(path));
-  const config = `${path}.json`;
-  writeFileSync(config, '{ "compilerOptions": { "experimentalDecorators": true } }');
-  whenOver(() => rmSync(config));
+  const path = tempFile(code, join(import.meta.dirname, `libraries-${process.pid}.m${language}`));
+  const options = '{ "compilerOptions": { "experimentalDecorators": true } }';
+  const config = tempFile(options, `${path}.json`);
   const args = ["--conditions=session-mesh-source", "--import", "tsx", path];
   const env = { ...process.env, TSX_TSCONFIG_PATH: config };
   await runNode(args, { env }).untilAnswers(origin);
@@ -54,8 +46,7 @@ test("Passport, flash messages, CSRF tokens, Socket.IO and ws share a session", 
   ] as const;
   for (const [{ cookieHeader: cookie }, transport, count, name] of uses) {
     const options = { extraHeaders: { cookie }, transports: [transport], forceNew: true };
-    const client = connect(origin, options);
-    whenOver(() => client.close());
+    const client = closedLater(connect(origin, options));
     expect(await client.timeout(10_000).emitWithAck("seen")).toBe(count);
     const socket = new WebSocket(`${origin.replace("http", "ws")}/live`, { headers: { cookie } });
     whenOver(() => socket.terminate());
@@ -64,8 +55,7 @@ test("Passport, flash messages, CSRF tokens, Socket.IO and ws share a session", 
   }
 
   const { cookieHeader: cookie } = browser;
-  const before = connect(origin, { extraHeaders: { cookie }, forceNew: true });
-  whenOver(() => before.close());
+  const before = closedLater(connect(origin, { extraHeaders: { cookie }, forceNew: true }));
   expect(await before.timeout(10_000).emitWithAck("seen")).toBe(3);
   expect((await fetch(`${origin}/note`, { method: "POST" })).status).toBe(403);
   expect(await post("/logout", {})).toBe(302);

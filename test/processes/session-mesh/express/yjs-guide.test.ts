@@ -1,11 +1,10 @@
 /** The samples of the Yjs guide run as one app. */
-import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
-import { Browser, freePort, runNode, until, whenOver } from "../../../kit/index.js";
+import { Browser, freePort, runNode, tempFile, until, whenOver } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { ROOT } from "../../../kit/sources.js";
 
@@ -18,8 +17,7 @@ async function startServer(): Promise<string> {
   const port = await freePort();
   const path = join(ROOT, `test/processes/session-mesh/express/yjs-${process.pid}.mjs`);
   const code = OF_SERVER.map(codeOf).join("\n");
-  writeFileSync(path, code.replace("listen(3000)", `listen(${port}, "127.0.0.1")`));
-  whenOver(() => rmSync(path));
+  tempFile(code.replace("listen(3000)", `listen(${port}, "127.0.0.1")`), path);
   const origin = `http://127.0.0.1:${port}`;
   await runNode(["--conditions=session-mesh-source", "--import", "tsx", path]).untilAnswers(origin);
   return origin;
@@ -33,7 +31,6 @@ async function openPage(origin: string, browser: Browser) {
     }
   }
   vi.stubGlobal("WebSocket", WithCookie);
-  onTestFinished(() => void vi.unstubAllGlobals());
   const warn = vi.fn();
   const fetch = (path: string) => browser.fetch(origin + path);
   const globals = { Y, WebsocketProvider, fetch, location: { origin }, console: { warn } };

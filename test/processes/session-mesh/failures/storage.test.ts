@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { createMemoryStorage } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { expect, test } from "vitest";
-import { startNode, stored, tempFolder, until, whenOver } from "../../../kit/index.js";
+import { closedLater, startNode, stored, tempFolder, until } from "../../../kit/index.js";
 
 test("a write is rejected when lmdb's thread cannot open the file, and a restart works", async () => {
   const dataDir = tempFolder();
@@ -14,8 +14,7 @@ test("a write is rejected when lmdb's thread cannot open the file, and a restart
   await expect(storage.setManifest(Uint8Array.of(1))).rejects.toThrow(/no such file/);
   renameSync(`${file}.moved`, file);
   await storage.close();
-  const reopened = await createLmdbStorage({ dataDir }).open();
-  whenOver(() => reopened.close());
+  const reopened = closedLater(await createLmdbStorage({ dataDir }).open());
   await reopened.setManifest(Uint8Array.of(2));
   expect([...(reopened.manifest() ?? [])]).toEqual([2]);
 });

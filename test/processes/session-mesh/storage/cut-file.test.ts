@@ -1,37 +1,28 @@
 /** A node reports a truncated storage file without crashing its process. */
-import { cpSync, mkdtempSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { open } from "lmdb";
 import { createMesh } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { beforeAll, expect, test } from "vitest";
-import { tempFolder, whenOver } from "../../../kit/index.js";
+import { stored, tempFolder, whenOver } from "../../../kit/index.js";
+import { sharedFolder } from "../../../kit/runner/shared-setup.js";
 
 const SESSIONS = 500;
 
-let whole: string;
-
-function temporary(): string {
-  return mkdtempSync(join(tmpdir(), "session-mesh-"));
-}
+const whole = sharedFolder();
 
 beforeAll(async () => {
-  whole = temporary();
   const mesh = await createMesh({ storage: createLmdbStorage({ dataDir: whole }), log: () => {} });
   for (let i = 0; i < SESSIONS; i++) {
-    const session = mesh.sessions.create();
-    session.value["text"] = "x".repeat(1_000);
-    await session.commit({ acks: 0 });
+    await stored(mesh, { text: "x".repeat(1_000) }, { acks: 0 });
   }
   await mesh.close();
-  return () => rmSync(whole, { recursive: true });
 });
 
 /** Damages a copy of the file, and starts a node on it. */
 async function startOn(damage: (file: string) => void): Promise<number> {
-  const dataDir = temporary();
-  whenOver(() => rmSync(dataDir, { recursive: true }));
+  const dataDir = tempFolder();
   cpSync(whole, dataDir, { recursive: true });
   damage(join(dataDir, "sessions.mdb"));
   const storage = createLmdbStorage({ dataDir });

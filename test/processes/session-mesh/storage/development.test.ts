@@ -11,6 +11,7 @@ import {
   type Program,
   runNode,
   startNode,
+  stored,
   tempFolder,
   whenOver,
 } from "../../../kit/index.js";
@@ -24,10 +25,7 @@ let folder = "";
 beforeEach(async () => {
   folder = tempFolder();
   await mkdir(join(folder, "node_modules"));
-  whenOver(() => {
-    process.chdir(home);
-    vi.unstubAllEnvs();
-  });
+  whenOver(() => process.chdir(home));
 });
 
 /** What the file lies in; nothing where there is none. */
@@ -150,12 +148,7 @@ describe("a node", () => {
     return startNode({ log: (line) => void lines.push(line), ...options });
   }
 
-  async function write(mesh: Mesh): Promise<string> {
-    const session = mesh.sessions.create();
-    session.value["user"] = "ada";
-    await session.commit();
-    return session.id;
-  }
+  const write = (mesh: Mesh) => stored(mesh, { user: "ada" });
 
   beforeEach(() => {
     lines.length = 0;

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { SessionId } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { describe, expect, test } from "vitest";
-import { runNode, startNode, tempFolder, until, whenOver } from "../../../kit/index.js";
+import { closedLater, runNode, startNode, tempFolder, until } from "../../../kit/index.js";
 
 const storeIn = (dataDir: string) => join(realpathSync(dataDir), "sessions.mdb");
 
@@ -22,8 +22,7 @@ function batchOf(count: number, byte: number) {
 /** Storage whose records a node has loaded. */
 async function loaded(unmaps = true) {
   const dataDir = tempFolder();
-  const open = await createLmdbStorage({ dataDir, unmaps }).open();
-  whenOver(() => open.close());
+  const open = closedLater(await createLmdbStorage({ dataDir, unmaps }).open());
   open.journal?.loaded();
   return { dataDir, open };
 }
@@ -116,8 +115,7 @@ describe.runIf(process.platform === "linux")("the store", () => {
 
   test("P10: refuses writes after such a commit until the node has loaded its records", async () => {
     const dataDir = tempFolder();
-    const open = await createLmdbStorage({ dataDir }).open();
-    whenOver(() => open.close());
+    const open = closedLater(await createLmdbStorage({ dataDir }).open());
     await open.write(batchOf(3, 1));
     await runNode(["-e", OVERTAKEN_READER, storeIn(dataDir)]).untilPrinted(/opened/);
     await expect(open.write(batchOf(1, 2))).rejects.toThrow(/another process opened it/);

@@ -1,12 +1,10 @@
 /** A node whose disk cannot be written when it starts: it serves, and stores once it can. */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createMemoryStorage, type Mesh, type MeshOptions } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { expect, test, vi } from "vitest";
-import { startNode, whenOver } from "../../../kit/index.js";
+import { startNode, stored, tempFolder, whenOver } from "../../../kit/index.js";
 
 async function start(options: MeshOptions, lines: string[] = []): Promise<Mesh> {
   const limits = { persistRetryMs: 50 };
@@ -14,12 +12,7 @@ async function start(options: MeshOptions, lines: string[] = []): Promise<Mesh> 
   return startNode({ node: "a", limits, log, ...options });
 }
 
-async function write(mesh: Mesh, user: string): Promise<string> {
-  const session = mesh.sessions.create();
-  session.value.user = user;
-  await session.commit({ acks: 0 });
-  return session.id;
-}
+const write = (mesh: Mesh, user: string) => stored(mesh, { user }, { acks: 0 });
 
 function userOf(mesh: Mesh, id: string): unknown {
   const opened = mesh.sessions.open(id);
@@ -53,14 +46,9 @@ test("sessions are served from memory, and stored beside the old ones once the d
 const canMount = process.platform === "linux" && process.getuid?.() === 0;
 
 test.runIf(canMount)("serves sessions from a read-only disk", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "session-mesh-"));
-  const disk = join(folder, "disk");
-  mkdirSync(disk);
+  const disk = tempFolder();
   execFileSync("mount", ["-t", "tmpfs", "-o", "size=8m", "tmpfs", disk]);
-  whenOver(() => {
-    execFileSync("umount", ["-l", disk]);
-    rmSync(folder, { recursive: true });
-  });
+  whenOver(() => execFileSync("umount", ["-l", disk]));
   const storage = createLmdbStorage({ dataDir: join(disk, "data") });
   const before = await start({ storage });
   const old = await write(before, "ada");

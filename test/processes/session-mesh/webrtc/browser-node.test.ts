@@ -2,14 +2,13 @@
 import { createMemoryNetwork } from "session-mesh";
 import { createBrowserNode } from "session-mesh/browser";
 import { expect, test } from "vitest";
-import { SECRET as secret, startNode, until, whenOver } from "../../../kit/index.js";
+import { closedLater, SECRET as secret, startNode, until } from "../../../kit/index.js";
 
 test("reads, changes and ends a server's session by its id", async () => {
   const network = createMemoryNetwork();
   const mesh = await startNode({ transport: network.transport("server"), secret });
   const transport = network.transport("page");
-  const page = await createBrowserNode({ transport, secret, seeds: [mesh.address] });
-  whenOver(() => page.close());
+  const page = closedLater(await createBrowserNode({ transport, secret, seeds: [mesh.address] }));
   const handle = mesh.sessions.create();
   handle.value["a"] = 1;
   await handle.commit();

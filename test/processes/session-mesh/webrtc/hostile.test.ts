@@ -3,22 +3,15 @@ import wrtc from "@roamhq/wrtc";
 import { createPrng } from "@session-mesh/core";
 import type { Connection, Transport } from "session-mesh";
 import { createWebRtcTransport, type Signalling } from "session-mesh/webrtc";
-import { afterEach, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
+import { closedLater } from "../../../kit/index.js";
 import { createSwitchboard } from "../../../kit/transports/switchboard.js";
 
 const OFFERS = 40;
 const SEED = 7;
 
-const transports: Transport[] = [];
-
-afterEach(async () => {
-  await Promise.all(transports.splice(0).map((transport) => transport.close()));
-});
-
 function create(signalling: Signalling): Transport {
-  const transport = createWebRtcTransport({ signalling, wrtc, frameBytesMax: 1_000 });
-  transports.push(transport);
-  return transport;
+  return closedLater(createWebRtcTransport({ signalling, wrtc, frameBytesMax: 1_000 }));
 }
 
 const nothing = { received: () => {}, closed: () => {} };

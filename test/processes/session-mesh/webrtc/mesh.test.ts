@@ -3,7 +3,7 @@ import wrtc from "@roamhq/wrtc";
 import { createMesh, type Mesh, type MeshOptions } from "session-mesh";
 import { webRtc } from "session-mesh/webrtc";
 import { expect, test, vi } from "vitest";
-import { peersOf, SECRET, startNode } from "../../../kit/index.js";
+import { peersOf, SECRET, startNode, stored } from "../../../kit/index.js";
 import { retryIfBusy } from "../../../kit/runner/retry.js";
 
 const WITHIN_MS = 30_000;
@@ -77,16 +77,14 @@ test("P12: neither values nor the secret can be read on the data channel", async
   const options = { seeds: [hub.address], webRtc: webRtc({ wrtc }) };
   const [near, far] = [await start("near", options), await start("far", options)];
   await vi.waitFor(() => expect(peersOf(near)).toEqual(["far", "hub"]), WITHIN_MS);
-  const session = near.sessions.create();
-  session.value["secretly"] = "a value that nobody may see";
-  await session.commit({ acks: "all" });
-  expect((await far.sessions.load(session.id)).status).toBe("found");
+  const id = await stored(near, { secretly: "a value that nobody may see" }, { acks: "all" });
+  expect((await far.sessions.load(id)).status).toBe("found");
 
   const traffic = Buffer.concat(send.mock.calls.map(([bytes]: [Uint8Array]) => Buffer.from(bytes)));
   send.mockRestore();
   // What each handshake begins with stands there in clear: the search does find things.
   expect(traffic.includes("smsh")).toBe(true);
-  for (const hidden of ["secretly", "nobody may see", SECRET, near.sessions.nameOf(session.id)]) {
+  for (const hidden of ["secretly", "nobody may see", SECRET, near.sessions.nameOf(id)]) {
     expect({ hidden, isSeen: traffic.includes(hidden) }).toEqual({ hidden, isSeen: false });
   }
 });

@@ -1,12 +1,11 @@
 /** Observers see a node that they cannot reach, by a token that opens nothing else. */
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import wrtc from "@roamhq/wrtc";
 import type { Mesh } from "session-mesh";
 import { createObservers, type Observers } from "session-mesh/observers";
 import { observe, webRtc } from "session-mesh/webrtc";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { listenOnLoopback, startNode, untilLinked } from "../../../kit/index.js";
+import { beforeEach, describe, expect, test, vi } from "vitest";
+import { listen, startNode, stored, untilLinked, whenOver } from "../../../kit/index.js";
 import { retryIfBusy } from "../../../kit/runner/retry.js";
 
 const SECRET = "a secret that all nodes share";
@@ -18,7 +17,6 @@ interface Seen {
   readonly closings: string[];
 }
 
-const closers: (() => unknown)[] = [];
 let hidden: Mesh;
 let observers: Observers;
 /** Where the public node takes offers. */
@@ -37,18 +35,9 @@ beforeEach(async () => {
     wrtc,
     streamBytesMax: 65_536,
   });
-  const server = createServer(desk.handler);
-  await listenOnLoopback(server);
-  via = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  via = `${await listen(createServer(desk.handler))}/`;
   await untilLinked(hub, hidden);
-  closers.push(
-    () => server.close(),
-    () => Promise.all([desk.close(), observers.close()]),
-  );
-});
-
-afterEach(async () => {
-  for (const close of closers.splice(0)) await close();
+  whenOver(() => Promise.all([desk.close(), observers.close()]));
 });
 
 async function watch(token = TOKEN): Promise<Seen> {
@@ -60,16 +49,11 @@ async function watch(token = TOKEN): Promise<Seen> {
       closed: (reason) => seen.closings.push(reason),
     },
   );
-  closers.unshift(stop);
+  whenOver(stop);
   return seen;
 }
 
-async function write(value: string): Promise<string> {
-  const session = hidden.sessions.create();
-  session.value["written"] = value;
-  await session.commit({ acks: 0 });
-  return session.id;
-}
+const write = (written: string) => stored(hidden, { written }, { acks: 0 });
 
 describe("an observer", () => {
   test(

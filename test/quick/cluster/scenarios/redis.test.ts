@@ -1,7 +1,7 @@
 /** The table through the sidecar's Redis port, on nodes in memory. */
 import { type TestListener, openListenerOn } from "../../../kit/sidecars/redis-listener.js";
-import { startCluster, until, whenOver } from "../../../kit/index.js";
-import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { closedLater, startCluster, until } from "../../../kit/index.js";
+import { connectTo, RespConnection } from "../../../kit/sidecars/resp-connection.js";
 import { memoryMachines } from "./drivers/memory.js";
 import { redisRequests } from "./drivers/redis.js";
 import { playTable } from "../../../kit/scenarios/play.js";
@@ -10,11 +10,9 @@ playTable("Redis", async (row) => {
   const listeners = new Map<string, TestListener>();
   const connections = new Map<string, RespConnection>();
   const machines = memoryMachines(await startCluster({ nodes: 0 }), row, async (mesh) => {
-    const listener = await openListenerOn(mesh);
-    whenOver(() => listener.close());
+    const listener = closedLater(await openListenerOn(mesh));
     listeners.set(mesh.node, listener);
-    const connection = await RespConnection.open(listener);
-    whenOver(() => connection.close());
+    const connection = await connectTo(listener);
     connections.set(mesh.node, connection);
   });
 

@@ -10,8 +10,8 @@ import { KnownPeers } from "../../../../packages/sidecar/src/daemon/known-peers.
 import { MachinesFile } from "../../../../packages/sidecar/src/daemon/machines-file.js";
 import { ProcessCookieSlots, SignedVersionCookies } from "session-mesh/internal";
 import type { TestListener } from "../../../kit/sidecars/redis-listener.js";
-import { listenOnLoopback, tempFolder, whenOver } from "../../../kit/index.js";
-import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { listenOnLoopback, tempFolder, valueOn, whenOver } from "../../../kit/index.js";
+import { connectTo } from "../../../kit/sidecars/resp-connection.js";
 import {
   BROWSER_SESSION,
   COOKIE_SECRET,
@@ -24,26 +24,16 @@ import { type Fixture, FIXTURES, goBackTo, startOn, unpack } from "../../../kit/
 
 const DAY_MS = 86_400_000;
 
-async function connect(listener: TestListener) {
-  const client = await RespConnection.open(listener);
-  whenOver(() => client.close());
-  return { client, call: (line: string) => client.call(...line.split(" ")) };
-}
-
-function valueOf({ mesh }: TestListener, id: string): unknown {
-  const opened = mesh.sessions.open(id);
-  return opened.status === "found" ? opened.session.value : opened.status;
-}
-
 async function expectWhole(listener: TestListener, fixture: Fixture): Promise<void> {
   const { ids, notedIds = [], loggedOutId, tomcat } = fixture;
   for (const [name, id] of Object.entries(ids)) {
-    expect(valueOf(listener, id), name).toEqual({ ...SESSIONS[name], views: 3 });
+    expect(valueOn(listener.mesh, id), name).toEqual({ ...SESSIONS[name], views: 3 });
   }
-  for (const id of notedIds) expect(valueOf(listener, id)).toEqual(NOTED.after);
-  expect(valueOf(listener, loggedOutId)).toBe("destroyed");
-  const { client, call } = await connect(listener);
-  for (const [line, reply] of Object.entries(READS)) expect(await call(line), line).toEqual(reply);
+  for (const id of notedIds) expect(valueOn(listener.mesh, id)).toEqual(NOTED.after);
+  expect(valueOn(listener.mesh, loggedOutId)).toBe("destroyed");
+  const client = await connectTo(listener);
+  for (const [line, reply] of Object.entries(READS))
+    expect(await client.say(line), line).toEqual(reply);
   if (tomcat) expect(await fieldsOf(client, tomcat.key)).toEqual(tomcat.fields);
 }
 
@@ -76,20 +66,20 @@ describe.each(FIXTURES)("P11: release $version", (fixture) => {
     goBackTo(fixture);
     const dataDir = unpack(fixture, "stopped");
     const listener = await startOn(dataDir);
-    const { call } = await connect(listener);
+    const client = await connectTo(listener);
     const more = ["DEL reused", "SET reused again", "INCR counter", "SET deleted 3", "DEL hash"];
-    for (const line of more) await call(line);
+    for (const line of more) await client.say(line);
     await listener.close();
-    const restarted = await connect(await startOn(dataDir));
-    expect(await restarted.call("MGET reused counter deleted")).toEqual(["again", "3", "3"]);
-    expect(await restarted.call("HGETALL hash")).toEqual([]);
+    const restarted = await connectTo(await startOn(dataDir));
+    expect(await restarted.say("MGET reused counter deleted")).toEqual(["again", "3", "3"]);
+    expect(await restarted.say("HGETALL hash")).toEqual([]);
   });
 
   test("left sessions and keys that still expire", async () => {
     goBackTo(fixture, 2 * DAY_MS);
     const listener = await startOn(unpack(fixture, "stopped"));
     expect(listener.mesh.sessions.open(fixture.ids["plain"]!).status).not.toBe("found");
-    expect(await (await connect(listener)).call("MGET brief counter")).toEqual([null, "2"]);
+    expect(await (await connectTo(listener)).say("MGET brief counter")).toEqual([null, "2"]);
   });
 
   if (isSince("0.6")) {
@@ -164,7 +154,7 @@ describe.each(FIXTURES)("P11: release $version", (fixture) => {
       await listener.close();
       const restarted = await startOn(dataDir);
       for (const id of fixture.notedIds!) {
-        expect(valueOf(restarted, id)).toEqual({ user: { id: 2 }, menu: ["cake"] });
+        expect(valueOn(restarted.mesh, id)).toEqual({ user: { id: 2 }, menu: ["cake"] });
       }
     });
   }

@@ -3,7 +3,7 @@ import { DIGEST_VERSION } from "@session-mesh/core";
 import { NEXT_MESSAGE, nextVersion } from "@session-mesh/sim";
 import type { Event, Mesh } from "session-mesh";
 import { expect, test } from "vitest";
-import { freePort, startNode, untilLinked } from "../../../kit/index.js";
+import { freePort, startNode, stored, untilLinked } from "../../../kit/index.js";
 import { createTranslatedTransport } from "./translated-transport.js";
 
 const SESSIONS = 10;
@@ -35,10 +35,7 @@ test("P11: real nodes are deployed to the next version and back, and lose no ses
   await untilLinked(a, b);
   const ids: string[] = [];
   for (let i = 0; i < SESSIONS; i++) {
-    const session = (i % 2 === 0 ? a : b).sessions.create();
-    session.value["steps"] = [];
-    await session.commit({ acks: "all" });
-    ids.push(session.id);
+    ids.push(await stored(i % 2 === 0 ? a : b, { steps: [] }, { acks: "all" }));
   }
   const steps: string[] = [];
   const use = async (mesh: Mesh, step: string): Promise<void> => {

@@ -5,11 +5,10 @@
  * A run is a function of its seed. Seeds that failed belong into seeds.txt. SESSION_MESH_FUZZ_RUNS says
  * how many inputs each parser gets.
  */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createPrng, type Prng } from "@session-mesh/core";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { ConfigError } from "../../../../packages/sidecar/src/config/config-error.js";
 import { loadConfig } from "../../../../packages/sidecar/src/config/load.js";
 import { joinBlob, splitBlob } from "../../../../packages/sidecar/src/keyspace/blobs/blob.js";
@@ -19,6 +18,7 @@ import {
   ProtocolError,
 } from "../../../../packages/sidecar/src/protocols/resp/command-decoder.js";
 import { createCommandTable } from "../../../../packages/sidecar/src/protocols/resp/commands/table.js";
+import { sharedFolder } from "../../../kit/runner/shared-setup.js";
 import { writeConfig } from "./config-texts.js";
 import { someBlob } from "../../../kit/fuzz/honest-blobs.js";
 import { changeBytes } from "../../../kit/fuzz/hostile-frames.js";
@@ -38,10 +38,8 @@ const CONFIG = {
   keys: { merge: [{ keys: "sess:*", format: "json" }] },
 };
 
-const directory = mkdtempSync(join(tmpdir(), "session-mesh-fuzz-"));
+const directory = sharedFolder();
 const file = join(directory, "sidecar.json");
-
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Everything that a decoder gives, as text; with a look ahead at each, as connections do. */
 function decode(pieces: readonly Buffer[], isPeeking: boolean): string[] {

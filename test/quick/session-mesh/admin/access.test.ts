@@ -1,14 +1,12 @@
 /** P12: who may read the admin endpoints: tokens, hosts, origins, and loopback. */
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
 import { createServer } from "node:http";
 import { connect } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MeshError } from "session-mesh";
 import { type AdminOptions, createAdmin } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";
-import { startNode, whenOver } from "../../../kit/index.js";
+import { closedLater, startNode, tempFolder } from "../../../kit/index.js";
 import { ask, startAdmin, TOKEN } from "../../../kit/nodes/admin-reader.js";
 
 async function statusWith(
@@ -21,17 +19,9 @@ async function statusWith(
 
 /** An admin on a Unix socket, where no peer address shows that a reader is on this machine. */
 async function onSocket(options: AdminOptions): Promise<string> {
-  const admin = createAdmin(await startNode(), options);
-  const folder = await mkdtemp(join(tmpdir(), "admin-"));
-  const socketPath = join(folder, "s");
-  const server = createServer(admin.handler);
-  server.listen(socketPath);
-  await once(server, "listening");
-  whenOver(async () => {
-    server.close();
-    await admin.close();
-    await rm(folder, { recursive: true });
-  });
+  const socketPath = join(tempFolder(), "s");
+  const admin = closedLater(createAdmin(await startNode(), options));
+  await once(closedLater(createServer(admin.handler)).listen(socketPath), "listening");
   return socketPath;
 }
 
@@ -39,8 +29,7 @@ describe("the admin beyond loopback", () => {
   test.each(["0.0.0.0", "::", "10.0.0.5", "app.example.com"])(
     "refuses to listen on %s without a token",
     async (host) => {
-      const admin = createAdmin(await startNode());
-      whenOver(() => admin.close());
+      const admin = closedLater(createAdmin(await startNode()));
       const listening = admin.listen({ port: 0, host });
       await expect(listening).rejects.toThrow(MeshError);
       await expect(listening).rejects.toThrow(`needs a \`token\` to listen on ${host}.`);
@@ -48,8 +37,7 @@ describe("the admin beyond loopback", () => {
   );
 
   test("listens with a token, and answers only requests that carry it", async () => {
-    const admin = createAdmin(await startNode(), { token: TOKEN });
-    whenOver(() => admin.close());
+    const admin = closedLater(createAdmin(await startNode(), { token: TOKEN }));
     const { port } = new URL(await admin.listen({ port: 0, host: "0.0.0.0" }));
     const url = `http://127.0.0.1:${port}/healthz`;
     expect(await ask(url)).toMatchObject({ status: 401 });

@@ -6,7 +6,7 @@ import express from "express";
 import { MeshError } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
 import { describe, expect, test } from "vitest";
-import { listen, startCluster, startNode, until, whenOver } from "../../../kit/index.js";
+import { closedLater, listen, startCluster, startNode, stored, until } from "../../../kit/index.js";
 import { ask, askJson, startAdmin } from "../../../kit/nodes/admin-reader.js";
 
 describe("health", () => {
@@ -61,9 +61,7 @@ describe("P7: /drained", () => {
   test("is 503 where a session would be lost, and says how many", async () => {
     const mesh = await startNode();
     const { origin } = await startAdmin(mesh);
-    const session = mesh.sessions.create();
-    session.value.n = 1;
-    await session.commit();
+    await stored(mesh, { n: 1 });
     await mesh.drain();
     const { status, text } = await ask(`${origin}/drained`);
     expect(status).toBe(503);
@@ -81,9 +79,7 @@ describe("P7: /drained", () => {
 test("/members is the node's status, without raw ids and values (P12)", async () => {
   const [a, b] = (await startCluster({ nodes: 2 })).nodes;
   const { origin } = await startAdmin(a);
-  const session = a.sessions.create();
-  session.value.secretWord = "xyzzy";
-  await session.commit();
+  const id = await stored(a, { secretWord: "xyzzy" });
   const { text } = await ask(`${origin}/members`);
   const { members, ...rest } = a.status();
   expect(JSON.parse(text)).toMatchObject(JSON.parse(JSON.stringify(rest)));
@@ -91,7 +87,7 @@ test("/members is the node's status, without raw ids and values (P12)", async ()
     members.map(({ node }) => node),
   );
   expect(text).toContain(b.node);
-  expect(text).not.toContain(session.id);
+  expect(text).not.toContain(id);
   expect(text).not.toContain("xyzzy");
 });
 
@@ -120,8 +116,7 @@ describe("requests", () => {
   });
 
   test("a handler mounted in Express answers its own paths and passes on the others", async () => {
-    const admin = createAdmin(await startNode());
-    whenOver(() => admin.close());
+    const admin = closedLater(createAdmin(await startNode()));
     const app = express();
     app.use("/mesh", admin.handler);
     app.get("/mesh/own", (_req, res) => void res.send("the app's"));
@@ -137,8 +132,7 @@ describe("listening", () => {
   test("fails with a clear error when the port is taken or the admin already listens", async () => {
     const mesh = await startNode();
     const { admin, origin } = await startAdmin(mesh);
-    const other = createAdmin(mesh);
-    whenOver(() => other.close());
+    const other = closedLater(createAdmin(mesh));
     const taken = other.listen({ port: Number(new URL(origin).port) });
     await expect(taken).rejects.toThrow(MeshError);
     await expect(taken).rejects.toThrow("Choose another port");

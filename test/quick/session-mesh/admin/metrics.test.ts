@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createMemoryNetwork, createMemoryStorage, type Event, type Mesh } from "session-mesh";
 import { describe, expect, test } from "vitest";
 import { WebSocket } from "ws";
-import { recordEvents, startCluster, startNode, until } from "../../../kit/index.js";
+import { recordEvents, startCluster, startNode, stored, until } from "../../../kit/index.js";
 import { ask, samples, startAdmin } from "../../../kit/nodes/admin-reader.js";
 
 type EventOf<Type extends Event["type"]> = Extract<Event, { type: Type }>;
@@ -17,12 +17,7 @@ function heard(mesh: Mesh): <Type extends Event["type"]>(type: Type) => EventOf<
 
 async function write(mesh: Mesh, count: number): Promise<string[]> {
   const ids: string[] = [];
-  for (let n = 0; n < count; n += 1) {
-    const session = mesh.sessions.create();
-    session.value.n = n;
-    await session.commit();
-    ids.push(session.id);
-  }
+  for (let n = 0; n < count; n += 1) ids.push(await stored(mesh, { n }));
   return ids;
 }
 

@@ -3,12 +3,11 @@ import { Readable } from "node:stream";
 import compress from "@fastify/compress";
 import fastify from "fastify";
 import { meshSession } from "session-mesh/fastify";
-import { whenOver } from "../../../kit/index.js";
+import { closedLater } from "../../../kit/index.js";
 import { describeSessions } from "./session.suite.js";
 
 describeSessions("Fastify", (mesh, options, routes) => {
-  const app = fastify();
-  whenOver(() => app.close());
+  const app = closedLater(fastify());
   app.register(compress);
   app.register(meshSession, { mesh, ...options });
   app.register(async (scope) => {

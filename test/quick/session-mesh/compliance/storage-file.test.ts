@@ -1,6 +1,5 @@
 /** Storage in one file, against the suite, and what a process that was killed may leave behind. */
-import { appendFile, mkdtemp, rm, stat, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { appendFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { OpenStorage, SessionId, SessionStorage } from "session-mesh";
 import { expect, test } from "vitest";
@@ -9,10 +8,8 @@ import {
   FileStorage,
   readFileContent,
 } from "../../../../packages/session-mesh/src/storage/file-storage.js";
-import { whenOver } from "../../../kit/index.js";
+import { closedLater, tempFolder } from "../../../kit/index.js";
 import { describeStorage } from "./storage.suite.js";
-
-const makeFolder = (): Promise<string> => mkdtemp(join(tmpdir(), "session-mesh-"));
 
 function storageIn(folder: string): SessionStorage {
   const path = join(folder, "sessions");
@@ -23,28 +20,15 @@ function storageIn(folder: string): SessionStorage {
   return { place: path, open };
 }
 
-describeStorage("file", async () => {
-  const folder = await makeFolder();
-  return {
-    create: () => storageIn(folder),
-    clean: () => rm(folder, { recursive: true, force: true }),
-  };
-});
+describeStorage("file", storageIn);
 
 /** A file with one record, and what opens it again. */
 async function written(): Promise<{ path: string; reopen: () => Promise<OpenStorage> }> {
-  const folder = await makeFolder();
-  whenOver(() => rm(folder, { recursive: true, force: true }));
-  const storage = storageIn(folder);
+  const storage = storageIn(tempFolder());
   const first = await storage.open();
   await first.write(put("kept", 1));
   await first.close();
-  const reopen = async (): Promise<OpenStorage> => {
-    const open = await storage.open();
-    whenOver(() => open.close());
-    return open;
-  };
-  return { path: storage.place, reopen };
+  return { path: storage.place, reopen: async () => closedLater(await storage.open()) };
 }
 
 const put = (name: string, ...bytes: number[]) => ({

@@ -1,39 +1,22 @@
 /** Storage in a directory, against the suite, and what is true of directories alone. */
-import { chmod, mkdtemp, readdir, rm, stat } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { chmod, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { expect, test } from "vitest";
-import { whenOver } from "../../../kit/index.js";
+import { tempFolder } from "../../../kit/index.js";
 import { describeStorage } from "./storage.suite.js";
 
-async function makeDirectory(): Promise<string> {
-  return mkdtemp(join(tmpdir(), "session-mesh-"));
-}
-
-describeStorage("lmdb", async () => {
-  const dataDir = await makeDirectory();
-  return {
-    create: () => createLmdbStorage({ dataDir }),
-    clean: () => rm(dataDir, { recursive: true, force: true }),
-  };
-});
-
-async function temporary(): Promise<string> {
-  const directory = await makeDirectory();
-  whenOver(() => rm(directory, { recursive: true, force: true }));
-  return directory;
-}
+describeStorage("lmdb", (dataDir) => createLmdbStorage({ dataDir }));
 
 test("P12: LMDB storage creates a directory that only its owner can read", async () => {
-  const dataDir = join(await temporary(), "a", "b.c");
+  const dataDir = join(tempFolder(), "a", "b.c");
   const open = await createLmdbStorage({ dataDir }).open();
   expect((await stat(dataDir)).mode & 0o777).toBe(0o700);
   await open.close();
 });
 
 test("P12: LMDB files are readable only by their owner, even in a shared directory", async () => {
-  const dataDir = await temporary();
+  const dataDir = tempFolder();
   await chmod(dataDir, 0o755);
   const open = await createLmdbStorage({ dataDir }).open();
   const files = (await readdir(dataDir)).filter((file) => file.startsWith("sessions"));
@@ -52,7 +35,7 @@ test("a directory that cannot be made is refused with its name", async () => {
 });
 
 test("a path too long for the lock is refused with the maximum length", async () => {
-  const dataDir = join(await temporary(), "a".repeat(120));
+  const dataDir = join(tempFolder(), "a".repeat(120));
   await expect(createLmdbStorage({ dataDir }).open()).rejects.toThrow(/longer than 98 bytes/);
 });
 

@@ -1,8 +1,10 @@
 /** Storage in memory, against the suite. */
-import { createMemoryStorage } from "session-mesh";
+import { createMemoryStorage, type SessionStorage } from "session-mesh";
 import { describeStorage } from "./storage.suite.js";
 
-describeStorage("memory", async () => {
-  const storage = createMemoryStorage();
-  return { create: () => storage, clean: async () => {} };
+const places = new Map<string, SessionStorage>();
+
+describeStorage("memory", (folder) => {
+  if (!places.has(folder)) places.set(folder, createMemoryStorage());
+  return places.get(folder)!;
 });

@@ -1,36 +1,27 @@
 /** What every place to store sessions must do; run on each of them. */
 import type { OpenStorage, SessionId, SessionStorage } from "session-mesh";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-
-/** Makes a place of its own for each test. */
-export interface StoragePlace {
-  /** Storage in the same place each time it is called. */
-  create(): SessionStorage;
-  clean(): Promise<void>;
-}
+import { tempFolder } from "../../../kit/index.js";
 
 const named = (name: string): SessionId => name.padEnd(22, "_") as SessionId;
 const bytes = (...values: number[]): Uint8Array => new Uint8Array(values);
 
-/** The suite. */
-export function describeStorage(name: string, prepare: () => Promise<StoragePlace>): void {
+/** The suite. `storageIn` returns storage in the same place whenever it gets the same folder. */
+export function describeStorage(name: string, storageIn: (folder: string) => SessionStorage): void {
   describe(`storage: ${name}`, () => {
-    let place: StoragePlace;
+    let folder: string;
     let open: OpenStorage;
 
     beforeEach(async () => {
-      place = await prepare();
-      open = await place.create().open();
+      folder = tempFolder();
+      open = await storageIn(folder).open();
     });
 
-    afterEach(async () => {
-      await open.close();
-      await place.clean();
-    });
+    afterEach(() => open.close());
 
     const reopen = async (): Promise<void> => {
       await open.close();
-      open = await place.create().open();
+      open = await storageIn(folder).open();
     };
 
     const stored = (): Record<string, number[]> =>
@@ -108,9 +99,9 @@ export function describeStorage(name: string, prepare: () => Promise<StoragePlac
     });
 
     test("can be opened by only one owner at a time", async () => {
-      await expect(place.create().open()).rejects.toMatchObject({ code: "storage" });
+      await expect(storageIn(folder).open()).rejects.toMatchObject({ code: "storage" });
       await open.close();
-      open = await place.create().open();
+      open = await storageIn(folder).open();
     });
   });
 }

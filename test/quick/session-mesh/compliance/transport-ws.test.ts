@@ -1,6 +1,5 @@
 /** The WebSocket transport keeps to the rules of every transport, on either kind of place. */
 import { createServer, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
 import type { Transport } from "session-mesh";
 import { createWebSocketTransport } from "../../../../packages/session-mesh/src/transports/ws.js";
 import { createAuthority } from "../../../kit/networks/certificates.js";
@@ -46,9 +45,9 @@ class OnServer implements Transport {
   }
 
   async listen(accepted: Parameters<Transport["listen"]>[0]): Promise<string> {
-    await listenOnLoopback(this.#server);
+    const port = await listenOnLoopback(this.#server);
     await this.#transport.listen(accepted);
-    return `ws://127.0.0.1:${(this.#server.address() as AddressInfo).port}/mesh`;
+    return `ws://127.0.0.1:${port}/mesh`;
   }
 
   dial(...args: Parameters<Transport["dial"]>): void {

@@ -4,7 +4,7 @@ import session, { type SessionData } from "express-session";
 import type { MeshOptions } from "session-mesh";
 import { MeshStore } from "session-mesh/express-session";
 import { describe, expect, test, vi } from "vitest";
-import { startCluster, until } from "../../../kit/index.js";
+import { startCluster, stored, until } from "../../../kit/index.js";
 
 const HOUR_MS = 3_600_000;
 /** The form of OpenID Connect's logout marks. */
@@ -427,11 +427,9 @@ test.each(["set", "touch"] as const)(
   "%s gives the old store the whole cookie of a session that meshSession began",
   async (call) => {
     const { mesh, inOld, stores } = await start();
-    const began = mesh.sessions.create();
-    began.value["user"] = "ada";
-    await began.commit();
-    const read = (await stores.adopted.get(began.id))!;
-    await until("it is copied", () => inOld(began.id));
+    const id = await stored(mesh, { user: "ada" });
+    const read = (await stores.adopted.get(id))!;
+    await until("it is copied", () => inOld(id));
     session({
       store: stores.adopted,
       secret: "s",
@@ -439,10 +437,10 @@ test.each(["set", "touch"] as const)(
       saveUninitialized: false,
       cookie: { secure: true },
     });
-    const built = stores.adopted.createSession({ sessionID: began.id, headers: {} } as never, read);
-    await stores.adopted[call](began.id, built);
-    await until("the cookie is copied", async () => (await inOld(began.id))?.cookie.secure);
-    expect(await stores.plain.get(began.id)).toMatchObject({ cookie: { secure: true } });
+    const built = stores.adopted.createSession({ sessionID: id, headers: {} } as never, read);
+    await stores.adopted[call](id, built);
+    await until("the cookie is copied", async () => (await inOld(id))?.cookie.secure);
+    expect(await stores.plain.get(id)).toMatchObject({ cookie: { secure: true } });
   },
 );
 

@@ -2,41 +2,20 @@
 import type { RequestListener } from "node:http";
 import fastifyCookie from "@fastify/cookie";
 import fastifySession from "@fastify/session";
-import express, { type RequestHandler } from "express";
-import session from "express-session";
+import express from "express";
 import fastify from "fastify";
 import fastifySessionWithGenerations from "fastify-session-11-2";
 import Koa from "koa";
 import koaSession from "koa-session";
 import type { Limits, Mesh } from "session-mesh";
-import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
 import { describe, expect, test } from "vitest";
-import { SECRET, startCluster, whenOver } from "../../../kit/index.js";
+import { closedLater, SECRET, startCluster } from "../../../kit/index.js";
+import { INTEGRATIONS, type Options } from "../../../kit/nodes/express-session.js";
 import type { Live } from "../../../kit/races.js";
 
 const DAY_MS = 86_400_000;
 const YEAR_MS = 365 * DAY_MS;
-
-interface Options {
-  readonly maxAge: number;
-  readonly together: "all" | [];
-}
-
-const INTEGRATIONS: Record<string, (mesh: Mesh, options: Options) => RequestHandler> = {
-  meshSession: (mesh, { maxAge, together }) =>
-    meshSession(mesh, { secret: SECRET, cookie: { maxAge }, together }),
-  MeshStore: (mesh, { maxAge, together }) => {
-    const store = new MeshStore(mesh, { together });
-    return session({
-      store,
-      secret: SECRET,
-      cookie: { maxAge },
-      resave: false,
-      saveUninitialized: false,
-    });
-  },
-};
 
 const PAGES: Record<string, (s: Live) => unknown> = {
   page: (s) => (s.flash ??= {}),
@@ -45,9 +24,9 @@ const PAGES: Record<string, (s: Live) => unknown> = {
 };
 
 describe.each(Object.entries(INTEGRATIONS))("%s", (_, integration) => {
-  async function start(limits: Partial<Limits>, given: Partial<Options> = {}, nodes = 1) {
+  async function start(limits: Partial<Limits>, given: Options = {}, nodes = 1) {
     const cluster = await startCluster({ nodes, mesh: { limits, userAttribute: "user" } });
-    const options = { maxAge: YEAR_MS, together: [], ...given } satisfies Options;
+    const options = { cookie: { maxAge: YEAR_MS }, ...given };
     const appOn = (mesh: Mesh) =>
       express()
         .set("env", "test")
@@ -71,7 +50,7 @@ describe.each(Object.entries(INTEGRATIONS))("%s", (_, integration) => {
     ["page", {}],
     ["saving", {}],
     ["page", { together: "all" }],
-    ["page", { maxAge: 90 * YEAR_MS }],
+    ["page", { cookie: { maxAge: 90 * YEAR_MS } }],
   ] as const)(
     "ends the oldest unused session of /%s after a day, with %j",
     async (page, options) => {
@@ -141,8 +120,7 @@ type Serve = (store: MeshStore) => Promise<RequestListener>;
 const fastifyWith =
   (plugin: unknown): Serve =>
   async (store) => {
-    const app = fastify();
-    whenOver(() => app.close());
+    const app = closedLater(fastify());
     const options = { secret: SECRET.repeat(2), store, cookie: { secure: false, maxAge: YEAR_MS } };
     await app.register(fastifyCookie).register(plugin as typeof fastifySession, options);
     app.get("/*", async (request) => {

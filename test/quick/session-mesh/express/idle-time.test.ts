@@ -6,9 +6,8 @@ import koaSession from "koa-session";
 import type { Mesh } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
-import { createTestCluster } from "session-mesh/testing";
 import { describe, expect, test } from "vitest";
-import { whenOver } from "../../../kit/index.js";
+import { startCluster } from "../../../kit/index.js";
 
 const secret = "a secret that has at least 32 characters";
 const IDLE_MS = 400_000;
@@ -22,8 +21,7 @@ interface Used {
 
 /** The app calls `meanwhile` in `/slow`, and sets the new idle time in `/change`. */
 async function overtake(appOf: (mesh: Mesh, meanwhile: () => Promise<unknown>) => RequestListener) {
-  const cluster = await createTestCluster({ mesh: { ackDeadlineMs: 60_000 } });
-  whenOver(() => cluster.close());
+  const cluster = await startCluster({ mesh: { ackDeadlineMs: 60_000 } });
   const browser = cluster.browser();
   const sent: string[] = [];
   const visit = async (url: string) => {

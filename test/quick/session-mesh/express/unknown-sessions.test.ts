@@ -4,7 +4,7 @@ import session from "express-session";
 import type { Mesh } from "session-mesh";
 import { meshSession, type MeshSessionOptions } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { type Answer, type App, Browser, Gate, startApps, until } from "../../../kit/index.js";
 
 interface Shown extends Record<string, unknown> {
@@ -200,8 +200,7 @@ describe.each([
     const browser = new Browser();
     await cluster.cut(b.mesh);
     // express-session computes originalMaxAge from two readings of the clock.
-    const clock = vi.spyOn(Date, "now").mockReturnValue(Date.now());
-    onTestFinished(() => clock.mockRestore());
+    vi.spyOn(Date, "now").mockReturnValue(Date.now());
     const ordinary = await browser.get(`${a.origin}/set/one`, HTTPS);
     expect(attributesOf(ordinary)).toEqual(
       expect.arrayContaining(["Secure", "SameSite=Strict", "Expires"]),

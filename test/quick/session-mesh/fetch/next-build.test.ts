@@ -22,7 +22,6 @@ test("a prerendered handler ends before it asks for the node", async () => {
 test("a build reads neither the node's variables nor its place in the options", async () => {
   vi.stubEnv("NEXT_PHASE", "phase-production-build");
   vi.stubEnv("SESSION_MESH_LISTEN_PORT", "no port");
-  onTestFinished(() => void vi.unstubAllEnvs());
   const mesh = { userAttribute: "user", seeds: ["127.0.0.1:1"] };
   const { start, readyz, getMesh } = nextSession({ secret: undefined, mesh });
   await start();

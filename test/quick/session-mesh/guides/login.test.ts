@@ -2,15 +2,8 @@
 import express from "express";
 import { describe, expect, test } from "vitest";
 import { Browser, Gate, PATIENT, SECRET, startCluster, until } from "../../../kit/index.js";
-import {
-  attributes,
-  type Code,
-  overlap,
-  overStore,
-  run,
-  samplesOf,
-  serveTwice,
-} from "./samples.js";
+import { overStore } from "../../../kit/nodes/express-session.js";
+import { attributes, type Code, overlap, run, samplesOf, serveTwice } from "./samples.js";
 
 const [SAMPLE = "", CHECKOUT = ""] = samplesOf("EXPRESS", "3. Use the session");
 const ROLES: Record<string, string[]> = { own: ["admin"], other: ["guest"], first: ["guest"] };

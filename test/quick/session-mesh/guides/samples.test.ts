@@ -13,6 +13,7 @@ import * as library from "session-mesh/express-session";
 import { describe, expect, test, vi } from "vitest";
 import {
   Browser,
+  closedLater,
   Gate,
   PATIENT,
   SECRET,
@@ -21,6 +22,7 @@ import {
   whenOver,
 } from "../../../kit/index.js";
 import { sectionOf } from "../../../kit/manual.js";
+import { overStore } from "../../../kit/nodes/express-session.js";
 import { type Loose, secret } from "../parity/sites.js";
 import {
   attributes,
@@ -30,7 +32,6 @@ import {
   isTotalRight,
   LOGINS,
   overlap,
-  overStore,
   run,
   samplesOf,
   serve,
@@ -399,8 +400,7 @@ test.each(["Fastify", "Koa"])("%s keeps its sessions in the store", async (frame
       await run(forKoa, { app, mesh, koaSession });
       return cluster.serve(app.use((ctx) => void (ctx.body = buy(1)(ctx))).callback());
     }
-    const app = fastify({ trustProxy: true });
-    whenOver(() => app.close());
+    const app = closedLater(fastify({ trustProxy: true }));
     await app.register(fastifyCookie);
     await run(forFastify, { app, mesh, fastifySession, secret });
     return app.get("/", async (request) => buy(1)(request)).listen({ host: "127.0.0.1", port: 0 });

@@ -2,7 +2,6 @@
 import * as cookie from "cookie";
 import * as cookieSignature from "cookie-signature";
 import express, { type Express } from "express";
-import expressSession from "express-session";
 import type { Mesh } from "session-mesh";
 import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
@@ -26,9 +25,6 @@ export function run(code: string | undefined, scope: Loose): Promise<Loose> {
   // In a block, the sample's imports can hide the variables of the same names.
   return new AsyncFunction(...Object.keys(all), `{${body}\n}`)(...Object.values(all));
 }
-
-export const overStore = (store: expressSession.Store, options: object = {}) =>
-  expressSession({ store, secret: SECRET, resave: false, saveUninitialized: false, ...options });
 
 export type Code = (req: Loose) => unknown;
 

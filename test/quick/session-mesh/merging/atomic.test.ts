@@ -1,20 +1,15 @@
 /** `atomic(value)` is the value itself for the application and for any store. */
 import session from "express-session";
-import { atomic } from "session-mesh";
+import { atomic, type SessionHandle } from "session-mesh";
 import { MeshStore } from "session-mesh/express-session";
 import { expect, test } from "vitest";
-import { startCluster } from "../../../kit/index.js";
+import { opened, startCluster, stored } from "../../../kit/index.js";
 import type { Live } from "./idioms.js";
 
 async function startWith(start: Live) {
   const [mesh] = (await startCluster({ nodes: 1 })).nodes;
-  const created = mesh.sessions.create();
-  created.value = start;
-  await created.commit();
-  const open = () => {
-    const opened = mesh.sessions.open<Live>(created.id);
-    return opened.status === "found" ? opened.session : expect.unreachable(opened.status);
-  };
+  const id = await stored(mesh, start);
+  const open = () => opened(mesh, id) as SessionHandle<Live>;
   const request = async (change: (value: Live) => unknown, handle = open()): Promise<Live> => {
     change(handle.value);
     await handle.commit();

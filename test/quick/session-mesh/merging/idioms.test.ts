@@ -9,6 +9,7 @@ import { MeshStore, type MeshStoreOptions } from "session-mesh/express-session";
 import { describe, expect, test } from "vitest";
 import { type Browser, Gate, SECRET, startCluster } from "../../../kit/index.js";
 import { sectionOf } from "../../../kit/manual.js";
+import { overStore } from "../../../kit/nodes/express-session.js";
 import { BETTER, type Handler, type Idiom, type Live, SAME, WORSE } from "./idioms.js";
 
 type Options = Pick<MeshStoreOptions, "together">;
@@ -21,18 +22,15 @@ const flash = createRequire(import.meta.url)("connect-flash") as () => RequestHa
 
 const OURS = ["meshSession", "MeshStore"] as const;
 
-const over = (store: session.Store): RequestHandler =>
-  session({ store, secret: SECRET, resave: false, saveUninitialized: false });
-
 async function startSite(options: Options = {}) {
   const cluster = await startCluster({ nodes: 2, mesh: { acks: 0 } });
   const plain = new session.MemoryStore();
   const handlers: Handler[] = [];
   const appOn = (mesh: Mesh) =>
     express()
-      .use("/plain", over(plain))
+      .use("/plain", overStore(plain))
       .use("/meshSession", meshSession(mesh, { secret: SECRET, ...options }))
-      .use("/MeshStore", over(new MeshStore(mesh, options)))
+      .use("/MeshStore", overStore(new MeshStore(mesh, options)))
       .use(flash())
       .get("/:integration/:at", async (req, res) => {
         Object.assign(req, { isPlain: req.params.integration === "plain" });

@@ -1,23 +1,14 @@
 /** An object's keys come back in the order that express-session's own stores give them. */
 import { createPrng, type Prng } from "@session-mesh/core";
-import express, { type RequestHandler } from "express";
-import session from "express-session";
+import express from "express";
 import type { Mesh } from "session-mesh";
-import { meshSession } from "session-mesh/express";
-import { MeshStore, type MeshStoreOptions } from "session-mesh/express-session";
+import type { MeshStoreOptions } from "session-mesh/express-session";
 import { describe, expect, test } from "vitest";
-import { SECRET, startCluster } from "../../../kit/index.js";
+import { startCluster } from "../../../kit/index.js";
+import { INTEGRATIONS } from "../../../kit/nodes/express-session.js";
 import type { Handler, Live } from "../../../kit/races.js";
 
 type Together = NonNullable<MeshStoreOptions["together"]>;
-
-const INTEGRATIONS: Record<string, (mesh: Mesh, together: Together) => RequestHandler> = {
-  meshSession: (mesh, together) => meshSession(mesh, { secret: SECRET, together }),
-  MeshStore: (mesh, together) => {
-    const store = new MeshStore(mesh, { together, counters: ["data.views"] });
-    return session({ store, secret: SECRET, resave: false, saveUninitialized: false });
-  },
-};
 
 const NAMES = ["tea", "milk", "jam", "a/b", "~x", "7", "10", "", "07", "4294967295", "\0order"];
 
@@ -49,7 +40,7 @@ describe.each(Object.entries(INTEGRATIONS))("%s", (_, integration) => {
     const cluster = await startCluster({ mesh: { acks: "all", limits: { hotSessionsMax: 1 } } });
     const jobs: Handler[] = [];
     const appOn = (mesh: Mesh) =>
-      express().use(integration(mesh, together), async (req, res) => {
+      express().use(integration(mesh, { together, counters: ["data.views"] }), async (req, res) => {
         const before = JSON.stringify((req.session as Live).data);
         await jobs[Number(req.path.slice(1))]?.(req.session);
         res.json({ before, after: JSON.stringify((req.session as Live).data) });

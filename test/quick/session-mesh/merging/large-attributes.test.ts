@@ -5,7 +5,7 @@ import type { MeshSessionOptions } from "session-mesh/express";
 import { describe, expect, test, vi } from "vitest";
 import { JoinedBase } from "../../../../packages/core/src/session/table/split-read.js";
 import { DeferredAttributes } from "../../../../packages/session-mesh/src/sessions/deferred-attributes.js";
-import { Gate, startApps, whenOver } from "../../../kit/index.js";
+import { Gate, startApps } from "../../../kit/index.js";
 import type { Live } from "../../../kit/races.js";
 
 type Handler = (session: Live, req: Live) => unknown;
@@ -106,7 +106,6 @@ describe.each([
     const { ask } = await visitor();
     const deferrals = vi.spyOn(DeferredAttributes.prototype, "defineOn");
     const reads = vi.spyOn(DeferredAttributes.prototype, "read");
-    whenOver(() => void vi.restoreAllMocks());
     await ask((s) => [s.user.name, s.cart.push(1), s.counter("hits").increment()]);
     expect(await ask((s) => s.counter("hits").increment(), 1)).toBe(2);
     expect([deferrals.mock.calls.length, reads.mock.calls.length]).toEqual([2, 0]);
@@ -161,7 +160,6 @@ test("a packed session stays packed after a small write, and after a read of its
   const { visitor, meshes } = await start(PACKED);
   const { ask } = await visitor();
   const roots = vi.spyOn(JoinedBase.prototype, "root", "get");
-  whenOver(() => void vi.restoreAllMocks());
   const evicted: unknown[] = [];
   meshes[0]?.on("event", (event) => event.type === "session-evicted" && evicted.push(event));
   expect(await ask((s) => s.rows.length)).toBe(300);

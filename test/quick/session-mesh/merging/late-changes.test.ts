@@ -1,7 +1,7 @@
 /** What follows after an object was deleted (M4) or a list was begun (M5) on two nodes at once. */
 import type { Mesh, SessionHandle } from "session-mesh";
 import { beforeEach, expect, test } from "vitest";
-import { startCluster, stopDate } from "../../../kit/index.js";
+import { opened, startCluster, stopDate, stored } from "../../../kit/index.js";
 import type { Live } from "./idioms.js";
 
 beforeEach(stopDate);
@@ -11,14 +11,9 @@ type Change = (session: Live, handle: SessionHandle) => unknown;
 async function startWith(start: Live, limits = {}) {
   const cluster = await startCluster({ nodes: 2, mesh: { acks: 0, limits } });
   const [a, b] = cluster.nodes;
-  const created = a.sessions.create();
-  Object.assign(created.value, structuredClone(start));
-  await created.commit();
+  const id = await stored(a, structuredClone(start));
   await cluster.settle();
-  const open = (mesh: Mesh): SessionHandle => {
-    const opened = mesh.sessions.open(created.id);
-    return opened.status === "found" ? opened.session : expect.unreachable(opened.status);
-  };
+  const open = (mesh: Mesh) => opened(mesh, id);
   const run = async (mesh: Mesh, changes: Change[]): Promise<void> => {
     for (const change of changes) {
       const handle = open(mesh);

@@ -15,10 +15,8 @@ import {
   until,
   whenOver,
 } from "../../../kit/index.js";
+import type { Handler, Live } from "../../../kit/races.js";
 
-// oxlint-disable-next-line no-explicit-any -- reason: handlers change sessions as applications do
-type Live = Record<string, any>;
-type Handler = (session: Live) => unknown;
 type Options = Pick<MeshStoreOptions, "together">;
 type Integration = (mesh: Mesh, options: Options) => RequestHandler;
 

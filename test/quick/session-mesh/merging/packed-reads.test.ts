@@ -3,7 +3,7 @@ import { MeshStore } from "session-mesh/express-session";
 import { describe, expect, test, vi } from "vitest";
 import { PackedRead } from "../../../../packages/core/src/session/table/packed-read.js";
 import { SessionDocument } from "../../../../packages/core/src/session/document/document.js";
-import { Browser, dataOf, serveApp, startNode, whenOver } from "../../../kit/index.js";
+import { Browser, dataOf, serveApp, startNode } from "../../../kit/index.js";
 import { serve } from "../express-session/store.suite.js";
 
 type Mesh = Awaited<ReturnType<typeof startNode>>;
@@ -34,7 +34,6 @@ describe.each(Object.entries(APPS))("%s", (_, start) => {
     await new Browser().get(`${origin}/add`);
     const reads = vi.spyOn(PackedRead, "of");
     const openings = vi.spyOn(SessionDocument.prototype, "applyParsed");
-    whenOver(() => void vi.restoreAllMocks());
 
     expect((await ada.get(`${origin}/read`)).text).toBe('[{"sku":"A"}]');
     expect([reads.mock.calls.length, openings.mock.calls.length]).toEqual([1, 0]);

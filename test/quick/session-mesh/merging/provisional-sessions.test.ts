@@ -7,10 +7,8 @@ import { meshSession } from "session-mesh/express";
 import { MeshStore, type MeshStoreOptions } from "session-mesh/express-session";
 import { describe, expect, test } from "vitest";
 import { Browser, listen, SECRET, startCluster } from "../../../kit/index.js";
+import type { Handler, Live } from "../../../kit/races.js";
 
-// oxlint-disable-next-line no-explicit-any -- reason: handlers change sessions as applications do
-type Live = Record<string, any>;
-type Handler = (session: Live) => unknown;
 type Together = NonNullable<MeshStoreOptions["together"]>;
 type Integration = (mesh: Mesh, together: Together) => RequestHandler;
 

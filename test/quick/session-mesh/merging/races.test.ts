@@ -1,13 +1,12 @@
 /** The races of `races.suite.ts` for Express and `MeshStore`. Each adapter runs them in its suite. */
 import express, { type RequestHandler } from "express";
-import session from "express-session";
 import Koa from "koa";
 import koaSession from "koa-session";
 import type { Mesh } from "session-mesh";
-import { meshSession } from "session-mesh/express";
 import { MeshStore } from "session-mesh/express-session";
 import { describe } from "vitest";
 import { SECRET } from "../../../kit/index.js";
+import { INTEGRATIONS } from "../../../kit/nodes/express-session.js";
 import { type RaceApp, testRaces } from "./races.suite.js";
 
 const appWith =
@@ -18,15 +17,12 @@ const appWith =
     });
 
 describe("meshSession", () => {
-  const app = appWith((mesh) => meshSession(mesh, { secret: SECRET }));
+  const app = appWith(INTEGRATIONS.meshSession);
   testRaces(app, ["on one node", "in a partition"]);
 });
 
 describe("MeshStore", () => {
-  const app = appWith((mesh) => {
-    const store = new MeshStore(mesh, { counters: ["unread"] });
-    return session({ store, secret: SECRET, resave: false, saveUninitialized: false });
-  });
+  const app = appWith((mesh) => INTEGRATIONS.MeshStore(mesh, { counters: ["unread"] }));
   testRaces(app, ["on one node", "on two nodes", "with saves that cross", "in a partition"]);
 });
 

@@ -11,7 +11,7 @@ import type { Mesh } from "session-mesh";
 import { meshSession as forExpress } from "session-mesh/express";
 import { meshSession as forFastify } from "session-mesh/fastify";
 import { meshSession as forKoa } from "session-mesh/koa";
-import { listen, whenOver } from "../../../kit/index.js";
+import { closedLater, listen } from "../../../kit/index.js";
 
 /** The libraries' types differ, and finding out how they differ is the point. */
 export type Loose = ReturnType<typeof JSON.parse>;
@@ -33,8 +33,7 @@ export const serveExpress: Serve = (mesh, options, handler) => {
 };
 
 export const serveFastify: Serve = async (mesh, options, handler) => {
-  const app = fastify({ trustProxy: true });
-  whenOver(() => app.close());
+  const app = closedLater(fastify({ trustProxy: true }));
   if (mesh) await app.register(forFastify, { mesh, secret, ...options });
   else await app.register(fastifyCookie).register(fastifySession, { secret, ...options });
   return app.get("/", handler).listen({ host: "127.0.0.1", port: 0 });

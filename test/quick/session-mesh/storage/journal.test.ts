@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { MeshOptions, OpenStorage, SessionStorage } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { expect, test } from "vitest";
-import { PATIENT, startNode, tempFolder, until } from "../../../kit/index.js";
+import { PATIENT, startNode, tempFolder, until, valueOn } from "../../../kit/index.js";
 
 const journalIn = (dataDir: string): string => join(dataDir, "sessions.journal");
 
@@ -13,11 +13,7 @@ async function start(dataDir: string, options: MeshOptions = {}) {
   const storage = createLmdbStorage({ dataDir });
   const log = (line: string): void => void lines.push(line);
   const mesh = await startNode({ ...PATIENT, storage, log, ...options });
-  const valueOf = (id: string): unknown => {
-    const opened = mesh.sessions.open(id);
-    return opened.status === "found" ? opened.session.value : opened.status;
-  };
-  return { mesh, lines, valueOf };
+  return { mesh, lines, valueOf: (id: string) => valueOn(mesh, id) };
 }
 
 /** The files of an idle node are what a crash would leave. The last write set `views` to 3. */

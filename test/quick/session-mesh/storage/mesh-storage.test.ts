@@ -10,18 +10,13 @@ import {
 } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { describe, expect, test } from "vitest";
-import { startNode, tempFolder } from "../../../kit/index.js";
+import { startNode, tempFolder, valueOn } from "../../../kit/index.js";
 
 async function write(mesh: Mesh, value: Record<string, unknown>) {
   const session = mesh.sessions.create();
   Object.assign(session.value, value);
   const outcome = await session.commit();
   return { id: session.id, ...outcome };
-}
-
-function valueOf(mesh: Mesh, id: string): unknown {
-  const opened = mesh.sessions.open(id);
-  return opened.status === "found" ? opened.session.value : opened.status;
 }
 
 /** Storage whose writes fail while `problem` is set. */
@@ -52,7 +47,7 @@ describe("P10: a mesh with storage", () => {
     const first = await startNode({ storage });
     const { id } = await write(first, { user: "ada" });
     await first.close({ drain: false });
-    expect(valueOf(await startNode({ storage }), id)).toEqual({ user: "ada" });
+    expect(valueOn(await startNode({ storage }), id)).toEqual({ user: "ada" });
   });
 
   test("durability `memory` stores everything by the time the mesh is closed", async () => {
@@ -64,7 +59,7 @@ describe("P10: a mesh with storage", () => {
     });
     const { id } = await write(first, { user: "ada" });
     await first.close({ drain: false });
-    expect(valueOf(await startNode({ storage }), id)).toEqual({ user: "ada" });
+    expect(valueOn(await startNode({ storage }), id)).toEqual({ user: "ada" });
   });
 
   test("P3, P13: logouts and revocations apply to sessions restored from disk", async () => {
@@ -75,11 +70,11 @@ describe("P10: a mesh with storage", () => {
     await first.sessions.destroy(gone.id);
     await first.close({ drain: false });
     const second = await startNode(options);
-    expect(valueOf(second, gone.id)).toBe("destroyed");
+    expect(valueOn(second, gone.id)).toBe("destroyed");
     expect(second.sessions.ofUser("bob").length).toBe(1);
     expect(await second.sessions.revoke({ user: "bob" })).toMatchObject({ destroyedCount: 1 });
     await second.close({ drain: false });
-    expect(valueOf(await startNode(options), here.id)).toBe("destroyed");
+    expect(valueOn(await startNode(options), here.id)).toBe("destroyed");
   });
 });
 
@@ -98,7 +93,7 @@ describe("a disk that fails", () => {
     place.problem = "no space left on device";
     const failed = await write(mesh, { n: 2 });
     expect(failed).toMatchObject({ status: "committed", degraded: true });
-    expect(valueOf(mesh, failed.id)).toEqual({ n: 2 });
+    expect(valueOn(mesh, failed.id)).toEqual({ n: 2 });
     expect(mesh.readiness()).toMatchObject({ ready: true });
     place.problem = undefined;
     await expect.poll(() => mesh.status().storage.isFailing).toBe(false);
@@ -137,7 +132,7 @@ describe("storage", () => {
     const { id } = await write(first, { n: 1 });
     await first.close({ drain: false });
     await expect(createMesh({ storage, ...options })).rejects.toThrow(remedy);
-    expect(valueOf(await startNode({ storage }), id)).toEqual({ n: 1 });
+    expect(valueOn(await startNode({ storage }), id)).toEqual({ n: 1 });
   });
 
   test("is refused when it has a later format or belongs to another program", async () => {

@@ -2,14 +2,7 @@
 import type { MeshOptions } from "session-mesh";
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { expect, test } from "vitest";
-import {
-  freePort,
-  scratchDirectory,
-  startNode,
-  until,
-  untilJoined,
-  whenOver,
-} from "../../../kit/index.js";
+import { freePort, startNode, tempFolder, until, untilJoined } from "../../../kit/index.js";
 
 const [OLD, NEW] = ["a1b2c3d4".repeat(4), "e5f6a7b8".repeat(4)];
 const QUICK = { joinGraceMs: 100, limits: { redialDelayMsMax: 200 } };
@@ -19,8 +12,7 @@ test.each([
   { names: "a member", ready: true },
   { names: "a vanished member", ready: true },
 ])("refused again, with storage that names $names, ready: $ready", async ({ names, ready }) => {
-  const { path, remove } = scratchDirectory();
-  whenOver(remove);
+  const path = tempFolder();
   const port = await freePort();
   const start = (name: string, options: MeshOptions) =>
     startNode({

@@ -1,7 +1,7 @@
 /** A node that its seed refuses is ready only if it was serving its cluster's sessions before. */
 import { createLmdbStorage } from "session-mesh/lmdb";
 import { expect, test } from "vitest";
-import { freePort, scratchDirectory, startNode, until, whenOver } from "../../../kit/index.js";
+import { freePort, startNode, tempFolder, until } from "../../../kit/index.js";
 
 const [OLD, NEW] = ["a1b2c3d4".repeat(4), "e5f6a7b8".repeat(4)];
 
@@ -10,8 +10,7 @@ test.each([
   { storage: "of an earlier run", isLate: false, ready: false },
   { storage: "that is new", isLate: true, ready: false },
 ])("with storage $storage, refused late: $isLate, ready: $ready", async (row) => {
-  const { path, remove } = scratchDirectory();
-  whenOver(remove);
+  const path = tempFolder();
   const port = await freePort();
   const start = () =>
     startNode({

@@ -11,7 +11,7 @@ import {
   stored,
   stopDate,
 } from "../../../kit/index.js";
-import { login, UNAWARE, WITH_USERS } from "./logins.js";
+import { login, startWithUsers, UNAWARE, WITH_USERS } from "./logins.js";
 
 beforeEach(stopDate);
 
@@ -20,9 +20,7 @@ const DAY_MS = 86_400_000;
 const namesOf = (sessions: readonly UserSession[]): string[] => sessions.map(({ name }) => name);
 
 test("every node lists a user's sessions, latest login first, without unpacking them", async () => {
-  const cluster = await startCluster({ nodes: 3, mesh: WITH_USERS });
-  const { nodes } = cluster;
-  const [a, b, c] = nodes;
+  const { cluster, nodes, a, b, c } = await startWithUsers(3);
   const startedAtMs = cluster.clock.now();
   const cart = await stored(b, { cart: [] });
   await cluster.clock.advance(10);
@@ -48,9 +46,7 @@ test("every node lists a user's sessions, latest login first, without unpacking 
 });
 
 test("destroying one listed session takes effect on every node", async () => {
-  const cluster = await startCluster({ nodes: 3, mesh: WITH_USERS });
-  const { nodes } = cluster;
-  const [a, , c] = nodes;
+  const { nodes, a, c } = await startWithUsers(3);
   const [one, two] = [await login(a, 7), await login(a, 7)];
   const listed = c.sessions.ofUser(7).find(({ name }) => name === c.sessions.nameOf(one));
   expect(await listed?.destroy({ deadlineMs: 5_000 })).toEqual({ acks: 2, degraded: false });
@@ -81,8 +77,7 @@ test("the list omits sessions after logout, account change, destruction or expir
 });
 
 test("revokes leave one hidden record for each user and day", async () => {
-  const cluster = await startCluster({ nodes: 3, mesh: WITH_USERS });
-  const [a, b, c] = cluster.nodes;
+  const { cluster, a, b, c } = await startWithUsers(3);
   const kept = await stored(a, { cart: [] });
   for (let ms = 1; ms <= 10; ms += 1) {
     await cluster.clock.advance(1);
@@ -128,8 +123,7 @@ test("a revoke is not refused when the mesh is full", async () => {
 });
 
 test("a revoke also ends sessions from before `userAttribute` was set", async () => {
-  const cluster = await startCluster({ nodes: 1, mesh: WITH_USERS });
-  const [a] = cluster.nodes;
+  const { cluster, a } = await startWithUsers(1);
   const old = await cluster.add(UNAWARE);
   await cluster.settle();
   const [ended, marked] = [await login(old, "ada"), await login(old, "bob")];
@@ -154,8 +148,7 @@ test("user operations fail with a remedy when `userAttribute` is not set", async
 test.each(["", null, undefined, Number.NaN, true, {}, ["ada"]])(
   "revoking the invalid user %j fails and changes nothing",
   async (user) => {
-    const cluster = await startCluster({ nodes: 1, mesh: WITH_USERS });
-    const [a] = cluster.nodes;
+    const { a } = await startWithUsers(1);
     const revoking = a.sessions.revoke({ user: user as string });
     await expect(revoking).rejects.toMatchObject({ code: "option" });
     expect(a.status().sessions).toMatchObject({ hot: 0, cold: 0 });

@@ -1,7 +1,7 @@
 /** What the tests of "log out everywhere" share. */
 import type { Mesh } from "session-mesh";
 import type { TestNodeOptions } from "session-mesh/testing";
-import { stored } from "../../../kit/index.js";
+import { startCluster, stored } from "../../../kit/index.js";
 
 /** Nodes that know where a session names its user, and wait for all peers. */
 export const WITH_USERS: TestNodeOptions = { userAttribute: "user.id", acks: "all" };
@@ -11,3 +11,10 @@ export const UNAWARE = { userAttribute: undefined } as unknown as TestNodeOption
 
 /** A session of a user who logs in now. */
 export const login = (mesh: Mesh, id: unknown): Promise<string> => stored(mesh, { user: { id } });
+
+/** A cluster whose nodes track users. A test reads only as many of `a`, `b` and `c` as it starts. */
+export async function startWithUsers(count: number) {
+  const cluster = await startCluster({ nodes: count, mesh: WITH_USERS });
+  const [a, b, c] = cluster.nodes as [Mesh, Mesh, Mesh];
+  return { cluster, nodes: cluster.nodes, a, b, c };
+}

@@ -1,10 +1,6 @@
 /** P5 when a response reaches the browser after a newer one. */
 import { expect, test } from "vitest";
-import { Browser, startApps } from "../../../kit/index.js";
-import { keysOf, routes } from "./routes.js";
-
-/** Writes do not wait for peers, so the version cookies do the work. */
-const session = { acks: 0 };
+import { keysOf, startVisited } from "./routes.js";
 
 /** Sends a request with these cookies, and returns the cookies that its response sets. */
 async function setCookiesOf(url: string, cookie: string): Promise<string[]> {
@@ -15,12 +11,9 @@ async function setCookiesOf(url: string, cookie: string): Promise<string[]> {
 
 /** Two apps, of which `b` is cut off, and a browser with a session that both have. */
 async function startCutApps() {
-  const { cluster, a, b } = await startApps({ routes, session });
-  const browser = new Browser();
-  await browser.get(`${a.origin}/set/before`);
-  await cluster.settle();
-  await cluster.cut(b.mesh);
-  return { cluster, a, b, browser };
+  const apps = await startVisited();
+  await apps.cluster.cut(apps.b.mesh);
+  return apps;
 }
 
 test("P5: a read that overlaps a write and arrives after the next one hides neither", async () => {

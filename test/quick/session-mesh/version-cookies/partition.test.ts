@@ -2,7 +2,7 @@
 import { VERSION_COOKIES_MAX } from "@session-mesh/core";
 import { expect, test } from "vitest";
 import { Browser, startApps, until } from "../../../kit/index.js";
-import { countOf, keysOf, routes } from "./routes.js";
+import { countOf, keysOf, routes, startVisited } from "./routes.js";
 
 const MINUTE_MS = 60_000;
 
@@ -11,14 +11,7 @@ const session = { acks: 0 };
 
 test("P5: responses behind a cut are marked stale without a wait or extra cookies, until it heals", async () => {
   // A request that waited for its deadline would outlast the test.
-  const { cluster, a, b } = await startApps({
-    routes,
-    session,
-    mesh: { limits: { tokenDeadlineMs: 10 * MINUTE_MS } },
-  });
-  const browser = new Browser();
-  await browser.get(`${a.origin}/set/before`);
-  await cluster.settle();
+  const { cluster, a, b, browser } = await startVisited({ tokenDeadlineMs: 10 * MINUTE_MS });
   await cluster.cut(b.mesh);
   const written = await browser.get(`${a.origin}/set/behind`);
   expect(written.setCookies.join()).toContain("Max-Age=600;");
@@ -64,10 +57,7 @@ test("P9: a session that expires during a freshness wait keeps its id", async ()
     tokenDeadlineMs: 2 * MINUTE_MS,
     suspectFloorMs: 10 * MINUTE_MS,
   };
-  const { cluster, a, b } = await startApps({ routes, session, mesh: { limits } });
-  const browser = new Browser();
-  await browser.get(`${a.origin}/set/before`);
-  await cluster.settle();
+  const { cluster, a, b, browser } = await startVisited(limits);
   const sid = browser.cookies.get("sm.sid");
   cluster.stall(b.mesh);
   await browser.get(`${a.origin}/set/behind`);
@@ -79,10 +69,7 @@ test("P9: a session that expires during a freshness wait keeps its id", async ()
 });
 
 test("P5: a response sets an overflow cookie when there is no room for another version cookie", async () => {
-  const { cluster, a, b } = await startApps({ routes, session });
-  const browser = new Browser();
-  await browser.get(`${a.origin}/set/before`);
-  await cluster.settle();
+  const { cluster, a, b, browser } = await startVisited();
   // The cookies of processes that have been replaced since.
   for (const name of [...browser.cookies.keys()].slice(1)) browser.cookies.delete(name);
   for (let i = 0; i < VERSION_COOKIES_MAX; i += 1)
@@ -99,14 +86,7 @@ test("P5: a response sets an overflow cookie when there is no room for another v
 });
 
 test("P5: a write that died with its writer is marked once, and costs one wait", async () => {
-  const { cluster, a, b } = await startApps({
-    routes,
-    session,
-    mesh: { limits: { goneAfterMs: MINUTE_MS } },
-  });
-  const browser = new Browser();
-  await browser.get(`${a.origin}/set/before`);
-  await cluster.settle();
+  const { cluster, a, b, browser } = await startVisited({ goneAfterMs: MINUTE_MS });
   cluster.stall(b.mesh);
   await browser.get(`${a.origin}/set/lost`);
   await cluster.crash(a.mesh);
@@ -120,10 +100,7 @@ test("P5: a write that died with its writer is marked once, and costs one wait",
 });
 
 test("P5: overlapping writes on both sides of a cut set 40 version cookies at most", async () => {
-  const { cluster, a, b } = await startApps({ routes, session });
-  const browser = new Browser();
-  await browser.get(`${a.origin}/set/before`);
-  await cluster.settle();
+  const { cluster, a, b, browser } = await startVisited();
   await cluster.cut(b.mesh);
   // Overlapping requests lack each other's cookies.
   const headers = { cookie: `sm.sid=${browser.cookies.get("sm.sid")}` };
@@ -140,10 +117,7 @@ test("P5: overlapping writes on both sides of a cut set 40 version cookies at mo
 });
 
 test("P5: a client that quotes its version cookies, as Java's does, needs only one", async () => {
-  const { cluster, a, b } = await startApps({ routes, session });
-  const browser = new Browser();
-  await browser.get(`${a.origin}/set/before`);
-  await cluster.settle();
+  const { cluster, a, b, browser } = await startVisited();
   await cluster.cut(b.mesh);
   for (let n = 0; n < 50; n += 1) {
     const cookie = browser.cookieHeader.replaceAll(/(sm\.sid-\w+)=([^;]*)/g, '$1="$2"');

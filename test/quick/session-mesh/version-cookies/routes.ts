@@ -1,6 +1,6 @@
 /** The app of the tests about version cookies. */
 import type { Express } from "express";
-import { type Answer, type App, dataOf } from "../../../kit/index.js";
+import { type Answer, type App, Browser, dataOf, startApps } from "../../../kit/index.js";
 
 export function routes(app: Express): void {
   app.get("/set/:key", (req, res) => {
@@ -12,6 +12,15 @@ export function routes(app: Express): void {
     res.end();
   });
   app.get("/read", (req, res) => void res.json({ ...dataOf(req) }));
+}
+
+/** Both nodes hold the user's session, with the key `before`. */
+export async function startVisited(limits = {}) {
+  const { cluster, a, b } = await startApps({ routes, session: { acks: 0 }, mesh: { limits } });
+  const browser = new Browser();
+  await browser.get(`${a.origin}/set/before`);
+  await cluster.settle();
+  return { cluster, a, b, browser };
 }
 
 /** The keys that an answer of `/read` shows, sorted. */

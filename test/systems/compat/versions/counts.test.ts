@@ -1,25 +1,22 @@
-/** P11, M18: a count beside a logout on a node of the previous release, which repairs no count. */
+/** P11, M18: a count beside a logout on a node of the previous version, which repairs no count. */
 import { createServer } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import express from "express";
-import * as current from "session-mesh";
-import { meshSession } from "session-mesh/express";
 import { describe, expect, test, vi } from "vitest";
 import {
   Browser,
   CuttableNetwork,
   Gate,
-  listenOnLoopback,
+  listen,
   SECRET,
+  startNode,
   untilJoined,
-  whenOver,
 } from "../../../kit/index.js";
 import type { Handler, Live } from "../../../kit/races.js";
-import { buildRelease, PREVIOUS, type Release } from "./build-release.js";
+import { buildPrevious, type Version } from "./build-previous.js";
+import * as current from "./version.js";
 
-type Version = Pick<Release, "createMesh" | "meshSession">;
-
-const released = await buildRelease(PREVIOUS);
+const previous = await buildPrevious();
 
 /** The count must have a later clock than the logout. */
 const CLOCK_STEP_MS = 5;
@@ -34,22 +31,18 @@ async function start() {
   const jobs: Handler[] = [];
   async function open(version: Version, node: string, seeds: string[]) {
     const transport = network.transport(node);
-    const mesh = await version.createMesh({ node, seeds, transport, acks: 0, log: () => {} });
-    whenOver(() => mesh.close({ drain: false }));
+    const mesh = await startNode({ node, seeds, transport, acks: 0 }, version.createMesh);
     const sessions = version.meshSession(mesh, { secret: SECRET, together: [["user", "roles"]] });
     const app = express().use(sessions, async (req, res) => {
       await jobs[Number(req.path.slice(1))]?.(req.session);
       res.json(req.session);
     });
-    const server = createServer(app);
-    const port = await listenOnLoopback(server);
-    whenOver(() => void server.close().closeAllConnections());
-    const ask = (job: Handler = () => {}) =>
-      browser.json<Live>(`http://127.0.0.1:${port}/${jobs.push(job) - 1}`);
+    const origin = await listen(createServer(app));
+    const ask = (job: Handler = () => {}) => browser.json<Live>(`${origin}/${jobs.push(job) - 1}`);
     return { mesh, ask };
   }
-  const old = await open(released!, "old", []);
-  const now = await open({ ...current, meshSession }, "now", [old.mesh.address]);
+  const old = await open(previous!, "old", []);
+  const now = await open(current, "now", [old.mesh.address]);
   await untilJoined(old.mesh, now.mesh);
   const bothShow = (wanted: Live) =>
     vi.waitFor(async () => expect([await old.ask(), await now.ask()]).toEqual([wanted, wanted]), {
@@ -71,8 +64,8 @@ async function start() {
   return { bothShow, cross };
 }
 
-// A clone without history cannot build the release.
-describe.runIf(released).each(["cut", "stall"] as const)(
+// A clone without history cannot build the version.
+describe.runIf(previous).each(["cut", "stall"] as const)(
   "P11: in a %s, a count in a group",
   (fault) => {
     test.each(["views", "first"])("undoes no logout by `delete` (%s)", async (name) => {

@@ -1,8 +1,5 @@
-/** P11: Yjs documents beside a node of the previous release, and after a rollback to it. */
+/** P11: Yjs documents beside a node of the previous version, and after a rollback to it. */
 import express from "express";
-import * as current from "session-mesh";
-import { meshSession } from "session-mesh/express";
-import { createLmdbStorage } from "session-mesh/lmdb";
 import { describe, expect, test, vi } from "vitest";
 import {
   Browser,
@@ -12,15 +9,13 @@ import {
   tempFolder,
   until,
   untilLinked,
-  whenOver,
 } from "../../../kit/index.js";
 import { type Job, Jobs, textOf } from "../../../quick/session-mesh/yjs/doc-site.js";
-import { buildRelease, PREVIOUS, type Release } from "./build-release.js";
+import { buildPrevious, type Version } from "./build-previous.js";
+import { startNodeOf } from "./two-versions.js";
+import * as current from "./version.js";
 
-type Version = Pick<Release, "createMesh" | "meshSession" | "createLmdbStorage">;
-
-const CURRENT: Version = { ...current, meshSession, createLmdbStorage };
-const released = await buildRelease(PREVIOUS);
+const previous = await buildPrevious();
 
 /** So many edits make a snapshot, which replaces the records before it. */
 const KEYS = "k".repeat(40);
@@ -29,18 +24,11 @@ const type: Job<void> = (session) => {
 };
 const read: Job<unknown> = (session) => [textOf(session).toString(), session.views];
 
-// A clone without history cannot build the release.
-describe.runIf(released).each([[[]], ["all"]] as const)("P11: with together: %j,", (together) => {
+// A clone without history cannot build the version.
+describe.runIf(previous).each([[[]], ["all"]] as const)("P11: with together: %j,", (together) => {
   async function start(version: Version, browser: Browser, dataDir: string, seeds: string[] = []) {
-    const mesh = await version.createMesh({
-      secret: "a secret of this test that is long enough",
-      listen: { host: "127.0.0.1", port: 0 },
-      storage: version.createLmdbStorage({ dataDir }),
-      seeds,
-      log: () => {},
-      ...PATIENT,
-    });
-    whenOver(() => mesh.close({ drain: false }));
+    const storage = version.createLmdbStorage({ dataDir });
+    const mesh = await startNodeOf(version, { storage, seeds, ...PATIENT });
     const jobs = new Jobs();
     const app = await serveApp(mesh, {
       app(_, options) {
@@ -52,10 +40,10 @@ describe.runIf(released).each([[[]], ["all"]] as const)("P11: with together: %j,
     return { mesh, run: <T>(job: Job<T>) => jobs.run(browser, app, job) };
   }
 
-  test("a slow request on the previous release leaves a document and its edits alone", async () => {
+  test("a slow request on the previous version leaves a document and its edits alone", async () => {
     const [browser, gate] = [new Browser(), new Gate()];
-    const old = await start(released!, browser, tempFolder());
-    const now = await start(CURRENT, browser, tempFolder(), [old.mesh.address]);
+    const old = await start(previous!, browser, tempFolder());
+    const now = await start(current, browser, tempFolder(), [old.mesh.address]);
     await untilLinked(old.mesh, now.mesh);
     await old.run((session) => (session.user = "ada"));
     await now.run((session) => textOf(session).insert(0, "one"));
@@ -67,7 +55,7 @@ describe.runIf(released).each([[[]], ["all"]] as const)("P11: with together: %j,
     expect(await now.run(read)).toEqual([`${KEYS}one`, 1]);
 
     await now.mesh.close();
-    const next = await start(CURRENT, browser, tempFolder(), [old.mesh.address]);
+    const next = await start(current, browser, tempFolder(), [old.mesh.address]);
     await untilLinked(old.mesh, next.mesh);
     await vi.waitFor(async () => expect(await next.run(read)).toEqual([`${KEYS}one`, 1]));
     const { cookieHeader: cookie } = browser;
@@ -78,17 +66,17 @@ describe.runIf(released).each([[[]], ["all"]] as const)("P11: with together: %j,
 
   test("a document survives a rollback and the next upgrade", async () => {
     const [browser, dataDir] = [new Browser(), tempFolder()];
-    const now = await start(CURRENT, browser, dataDir);
+    const now = await start(current, browser, dataDir);
     await now.run((session) => ((session.user = "ada"), type(session)));
     await now.run((session) => textOf(session, "long").insert(0, "t".repeat(100_000)));
     await now.mesh.close();
 
-    const old = await start(released!, browser, dataDir);
+    const old = await start(previous!, browser, dataDir);
     expect(await old.run((session) => ((session.views = 1), session.user))).toBe("ada");
     expect(await old.run(Object.keys)).toContain("\0yjs d");
     await old.mesh.close();
 
-    const again = await start(CURRENT, browser, dataDir);
+    const again = await start(current, browser, dataDir);
     await again.run(type);
     expect(await again.run(read)).toEqual([KEYS + KEYS, 1]);
     expect(await again.run((session) => textOf(session, "long").length)).toBe(100_000);

@@ -3,16 +3,16 @@
  * of a released one, whose strictness is the measure. A value may be refused where it is given,
  * with a clear error.
  */
-import { createServer, type RequestListener } from "node:http";
+import { createServer } from "node:http";
 import * as fc from "fast-check";
 import type { Mesh } from "session-mesh";
-import { meshSession } from "session-mesh/express";
-import { MeshStore } from "session-mesh/express-session";
+import type { MeshStore } from "session-mesh/express-session";
 import { expect, test as anyTest, vi } from "vitest";
 import { listenOnLoopback } from "../../../kit/index.js";
 import { sharedSetup } from "../../../kit/runner/shared-setup.js";
-import { buildPrevious } from "./build-release.js";
+import { buildPrevious, type Version } from "./build-previous.js";
 import { openTwoVersions, SECRET, type TwoVersions } from "./two-versions.js";
+import * as current from "./version.js";
 
 const RUNS = Number(process.env["SESSION_MESH_FUZZ_RUNS"] ?? 150);
 
@@ -62,15 +62,9 @@ const LIFE = fc.oneof(
   NUMBER.filter((ms) => !(ms > 0 && ms < 60_000)),
 );
 
-async function listen(handler: RequestListener): Promise<string> {
-  const server = createServer(handler);
-  cleanUps.push(() => server.close());
-  return `http://127.0.0.1:${await listenOnLoopback(server)}`;
-}
-
-async function open(mesh: Mesh, middleware: typeof meshSession): Promise<string> {
-  const session = middleware(mesh, { secret: SECRET });
-  return listen((req, res) => {
+async function serve(version: Version, mesh: Mesh): Promise<ServedNode> {
+  const session = version.meshSession(mesh, { secret: SECRET });
+  const server = createServer((req, res) => {
     session(req, res, () => {
       const own = (req as unknown as { session: Json & { cookie: { maxAge: unknown } } }).session;
       try {
@@ -82,9 +76,12 @@ async function open(mesh: Mesh, middleware: typeof meshSession): Promise<string>
       }
     });
   });
+  cleanUps.push(() => server.close());
+  const origin = `http://127.0.0.1:${await listenOnLoopback(server)}`;
+  return { mesh, store: new version.MeshStore(mesh), origin };
 }
 
-// Needs the release in the repository's history.
+// Needs the version in the repository's history.
 const previous = await buildPrevious();
 const test = anyTest.skipIf(!previous);
 
@@ -93,12 +90,11 @@ sharedSetup({
     cluster = await openTwoVersions(previous!);
     cleanUps.push(() => cluster.close());
     const { first, second, old } = cluster;
-    nodes.length = 0;
-    for (const mesh of [first, second]) {
-      nodes.push({ mesh, store: new MeshStore(mesh), origin: await open(mesh, meshSession) });
-    }
-    const oldStore = new previous!.MeshStore(old);
-    nodes.push({ mesh: old, store: oldStore, origin: await open(old, previous!.meshSession) });
+    nodes = [
+      await serve(current, first),
+      await serve(current, second),
+      await serve(previous!, old),
+    ];
   },
   stop: async () => {
     for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
@@ -156,7 +152,7 @@ test("P11: values accepted through the Express middleware reach current and rele
     accepted += 1;
     const show = (node: ServedNode) => fetch(node.origin, { headers: { cookie } });
     await cluster.expectSame(nodes.slice(0, 2), async (node) => (await show(node)).text());
-    // The previous release sorts the keys of an object.
+    // The previous version sorts the keys of an object.
     await cluster.expectSame(nodes, async (node) => (await show(node)).json());
   });
   await fc.assert(property, { numRuns: RUNS });

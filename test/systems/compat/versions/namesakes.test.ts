@@ -1,9 +1,9 @@
-/** During an upgrade, an application's start does not wait for a sidecar of the previous release. */
+/** During an upgrade, an application's start does not wait for a sidecar of the previous version. */
 import { expect, onTestFinished, test } from "vitest";
-import { buildPrevious } from "./build-release.js";
+import { buildPrevious } from "./build-previous.js";
 import { openTwoVersions } from "./two-versions.js";
 
-// Needs the release in the repository's history.
+// Needs the version in the repository's history.
 const previous = await buildPrevious();
 
 test.skipIf(!previous)("a previous node answers the question for namesakes", async () => {

@@ -1,44 +1,26 @@
-/** P11: nodes of this version beside those of the previous release. */
+/** P11: nodes of this version beside those of the previous version. */
 import { scenario } from "@session-mesh/sim";
-import type { Mesh, MeshOptions } from "session-mesh";
-import { afterEach, describe, expect, test } from "vitest";
-import { startNode, untilLinked } from "../../../kit/index.js";
+import type { Mesh } from "session-mesh";
+import { describe, expect, test } from "vitest";
+import { stored, untilLinked } from "../../../kit/index.js";
 import { playRaces } from "../../../simulation/races.js";
 import { withReplacedCopy } from "../../../simulation/replaced-copy.js";
-import { buildRelease, dialectOf, PREVIOUS } from "./build-release.js";
+import { buildPrevious, dialectOf } from "./build-previous.js";
 import { Rollout } from "../../../kit/compat/rollout.js";
+import { startNodeOf } from "./two-versions.js";
+import * as current from "./version.js";
 
-const previous = await buildRelease(PREVIOUS);
+const previous = await buildPrevious();
 
-const cleanUps: (() => unknown)[] = [];
-afterEach(async () => {
-  for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
-});
-
-const settings = (node: string, seeds: readonly string[] = []): MeshOptions => ({
-  cluster: "shop",
-  secret: "a secret of this test that is long enough",
-  node,
-  seeds,
-  listen: { host: "127.0.0.1", port: 0 },
-  log: () => {},
-});
-
-async function write(mesh: Mesh, value: object): Promise<string> {
-  const session = mesh.sessions.create();
-  Object.assign(session.value, value);
-  await session.commit({ acks: "all" });
-  return session.id;
-}
+const write = (mesh: Mesh, value: Record<string, unknown>) => stored(mesh, value, { acks: "all" });
 
 async function read(mesh: Mesh, id: string): Promise<unknown> {
   const found = await mesh.sessions.load(id);
   return found.status === "found" ? found.session.value : found.status;
 }
 
-// A clone without history has no release to build.
-describe.runIf(previous)("P11: the previous release", () => {
-  const released = previous!;
+// A clone without history has no version to build.
+describe.runIf(previous)("P11: the previous version", () => {
   const dialect = previous && dialectOf(previous);
 
   test.each([1, 2, 3])(
@@ -89,10 +71,8 @@ describe.runIf(previous)("P11: the previous release", () => {
   });
 
   test("shares sessions with a node of this version in both directions", async () => {
-    const old = await released.createMesh(settings("old"));
-    cleanUps.push(() => old.close());
-    const now = await startNode(settings("now", [old.address]));
-    cleanUps.push(() => now.close());
+    const old = await startNodeOf(previous!, { node: "old" });
+    const now = await startNodeOf(current, { node: "now", seeds: [old.address] });
     await untilLinked(old, now);
     const [first, second] = [await write(old, { user: "ada" }), await write(now, { user: "bob" })];
     expect([await read(now, first), await read(old, second)]).toEqual([

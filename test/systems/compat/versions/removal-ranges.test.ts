@@ -1,8 +1,8 @@
-/** Lists forget their removals, and the previous release still shows no removed element (P11). */
+/** Lists forget their removals, and the previous version still shows no removed element (P11). */
 import { createPrng, type Prng } from "@session-mesh/core";
 import { type Scenario, scenario, type ScenarioOptions, sessionIdOf } from "@session-mesh/sim";
 import { expect, test } from "vitest";
-import { buildPrevious, dialectOf } from "./build-release.js";
+import { buildPrevious, dialectOf } from "./build-previous.js";
 
 const previous = await buildPrevious();
 const OLD = previous && dialectOf(previous);
@@ -102,7 +102,7 @@ test("lists stop growing again after a peer has fallen out of the change log", (
   expect(bytesOf(mesh)).toBeLessThan(2_000);
 });
 
-// The tests below need the previous release in the repository's history.
+// The tests below need the previous version in the repository's history.
 
 test.skipIf(!OLD).each<[string, "drain" | "crash", Partial<ScenarioOptions>]>([
   ["disks", "drain", { disks: {} }],
@@ -110,7 +110,7 @@ test.skipIf(!OLD).each<[string, "drain" | "crash", Partial<ScenarioOptions>]>([
   ["disks that lag", "drain", { disks: { durability: "memory" } }],
   ["no disks", "drain", {}],
 ])(
-  "a rolling deploy of the previous release under load shows no removed element (%s, %s)",
+  "a rolling deploy of the previous version under load shows no removed element (%s, %s)",
   (_, end, options) => {
     const mesh = scenario({ nodes: 3, keepsNodeIds: false, version: OLD!, ...options });
     const { cluster } = mesh;
@@ -157,7 +157,7 @@ function strike(mesh: Scenario, random: Prng): void {
 }
 
 test.skipIf(!OLD).each(Array.from({ length: SEEDS }, (_, i) => i + 1))(
-  "the previous release shows the same session on every disk that a process left (seed %i)",
+  "the previous version shows the same session on every disk that a process left (seed %i)",
   (seed) => {
     const random = createPrng(seed);
     const limits = { goneAfterMs: 15_000, listRemovalsMax: 1 };

@@ -1,40 +1,34 @@
-/** P4, P11: renewals between a node of this version and one of the previous release. */
+/** P4, P11: renewals between a node of this version and one of the previous version. */
 import { describe, expect, test } from "vitest";
-import { Keyspace } from "../../../../packages/sidecar/src/keyspace/keyspace.js";
-import { createMeshOn } from "../../../../packages/session-mesh/src/node/create-mesh.js";
 import { CuttableNetwork } from "../../../../packages/session-mesh/src/testing/cuttable-network.js";
 import { MovableClock } from "../../../../packages/session-mesh/src/testing/movable-clock.js";
 import { whenOver } from "../../../kit/index.js";
 import { INTEGRATIONS } from "../../../simulation/apps/returns/integrations.js";
-import { buildRelease, PREVIOUS } from "./build-release.js";
+import { buildPrevious, type Version } from "./build-previous.js";
+import * as current from "./version.js";
 
 /** Renewals wait only if the idle time is above 40 s. */
 const IDLE_MS = 100_000;
 const HOURS_MS = 28_800_000;
 
-const today = { createMeshOn, Keyspace };
-const previous = (await buildRelease(
-  PREVIOUS,
-  `export { createMeshOn } from "./packages/session-mesh/src/node/create-mesh.js";
-   export { Keyspace } from "./packages/sidecar/src/keyspace/keyspace.js";`,
-)) as typeof today | undefined;
+const previous = await buildPrevious();
 
 async function start() {
   const network = new CuttableNetwork();
   const clock = new MovableClock(() => network.delivered());
-  const open = async (version: typeof today, node: string, seeds: string[]) => {
+  const open = async (version: Version, node: string, seeds: string[]) => {
     const options = { node, seeds, transport: network.transport(node), log: () => {} };
     const mesh = await version.createMeshOn(clock, { ...options, ackDeadlineMs: 60_000 });
     whenOver(() => mesh.close({ drain: false }));
     return new version.Keyspace(mesh, {}, clock);
   };
   const old = await open(previous!, "old", []);
-  const now = await open(today, "now", [old.mesh.address]);
+  const now = await open(current, "now", [old.mesh.address]);
   await clock.advance(15_000);
   return { network, clock, old, now };
 }
 
-// Needs the release in the repository's history.
+// Needs the version in the repository's history.
 describe.skipIf(!previous).each(Object.entries(INTEGRATIONS))(
   "the integration %s",
   (_name, integration) => {
@@ -60,7 +54,7 @@ describe.skipIf(!previous).each(Object.entries(INTEGRATIONS))(
       }
     }, 60_000);
 
-    test("M10: a read here does not undo a later idle time of the previous release", async () => {
+    test("M10: a read here does not undo a later idle time of the previous version", async () => {
       const { network, clock, old, now } = await start();
       await integration.write(now, "s", IDLE_MS, true);
       await clock.advance(Math.ceil((await integration.leftMs(now, "s")) - IDLE_MS + 500));

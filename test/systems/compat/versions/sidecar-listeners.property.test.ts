@@ -9,19 +9,14 @@ import { expect, test as anyTest } from "vitest";
 import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 import { keyIdOf, MEMCACHED_DB } from "../../../../packages/sidecar/src/keyspace/key.js";
 import type { MeshKey } from "../../../../packages/sidecar/src/keyspace/mesh-key.js";
-import {
-  Keyspace,
-  type KeyspaceOptions,
-} from "../../../../packages/sidecar/src/keyspace/keyspace.js";
-import { createCommandTable } from "../../../../packages/sidecar/src/protocols/resp/commands/table.js";
-import { DEFAULT_REDIS_SETTINGS } from "../../../../packages/sidecar/src/protocols/resp/redis-settings.js";
-import { RedisServer } from "../../../../packages/sidecar/src/protocols/resp/server.js";
+import { Keyspace } from "../../../../packages/sidecar/src/keyspace/keyspace.js";
 import { someBlob } from "../../../kit/fuzz/honest-blobs.js";
 import { exchange, openMemcached } from "../../../kit/sidecars/memcached-listener.js";
 import { frame, RawClient } from "../../../kit/sidecars/raw-client.js";
-import { buildPrevious } from "./build-release.js";
-import { openTwoVersions, type TwoVersions } from "./two-versions.js";
+import { buildPrevious, type Version } from "./build-previous.js";
+import { openRedisPort, openTwoVersions, type TwoVersions } from "./two-versions.js";
 import * as fc from "fast-check";
+import * as current from "./version.js";
 
 const RUNS = Number(process.env["SESSION_MESH_FUZZ_RUNS"] ?? 150);
 const FORMATS = ["json", "php", "php_serialize", "msgpack"] as const;
@@ -34,25 +29,14 @@ let ports: number[] = [];
 const failures: unknown[] = [];
 const cleanUps: (() => unknown)[] = [];
 
-async function open(mesh: Mesh, { Server, Keys, table }: Listener): Promise<number> {
-  const server = new Server({
-    settings: DEFAULT_REDIS_SETTINGS,
-    table: table(),
-    keyspace: new Keys(mesh, { merge: MERGE }),
-    node: mesh.node,
-    onFailure: (failure) => failures.push(failure),
-  });
+async function open(version: Version, mesh: Mesh): Promise<number> {
+  const onFailure = (failure: unknown): void => void failures.push(failure);
+  const { server, port } = await openRedisPort(version, mesh, { merge: MERGE, onFailure });
   cleanUps.push(() => server.close(0));
-  return server.listen({ host: "127.0.0.1", port: 0 });
+  return port;
 }
 
-interface Listener {
-  readonly Server: typeof RedisServer;
-  readonly Keys: new (mesh: Mesh, options: KeyspaceOptions) => Keyspace;
-  readonly table: typeof createCommandTable;
-}
-
-// Needs the release in the repository's history.
+// Needs the version in the repository's history.
 const previous = await buildPrevious();
 const test = anyTest.skipIf(!previous);
 
@@ -60,13 +44,8 @@ sharedSetup({
   start: async () => {
     cluster = await openTwoVersions(previous!);
     cleanUps.push(() => cluster.close());
-    const today = { Server: RedisServer, Keys: Keyspace, table: createCommandTable };
-    const { RedisServer: Server, Keyspace: Keys, createCommandTable: table } = previous!;
-    ports = [
-      await open(cluster.first, today),
-      await open(cluster.second, today),
-      await open(cluster.old, { Server, Keys, table }),
-    ];
+    const { first, second, old } = cluster;
+    ports = [await open(current, first), await open(current, second), await open(previous!, old)];
   },
   stop: async () => {
     for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();

@@ -1,10 +1,10 @@
-/** P11: today's command on the files that `init` and `tomcat install` of a release have written. */
+/** P11: today's command on the files that `init` and `tomcat install` of a version have written. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { FIXTURES } from "../../../kit/compat/fixtures.js";
 import { ROOT } from "../../../kit/sources.js";
-import { PREVIOUS_VERSION } from "./build-release.js";
+import { PREVIOUS_VERSION } from "./build-previous.js";
 import {
   CONTEXT_XML,
   missingForMachine,
@@ -23,7 +23,7 @@ const KEYS = "/etc/session-mesh";
 const CONF = `${TOMCAT_BASE}/conf`;
 const INSTALL = `session-mesh tomcat install ${TOMCAT_BASE}`;
 
-test("the last release has left a machine", () => {
+test("the last version has left a machine", () => {
   expect(MACHINES.map(({ version }) => version)).toContain(PREVIOUS_VERSION);
 });
 

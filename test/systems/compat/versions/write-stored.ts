@@ -1,5 +1,5 @@
 /**
- * `write-stored.ts CHECKOUT`: lets the release that is built in CHECKOUT write its fixture to
+ * `write-stored.ts CHECKOUT`: lets the version that is built in CHECKOUT write its fixture to
  * test/quick/compat/stored. Its library, its sidecar and its jar do all the writing.
  */
 import { deepStrictEqual } from "node:assert";
@@ -20,12 +20,12 @@ import { Browser } from "../../tomcat/browser.js";
 import { TomcatFactory } from "../../../kit/sites/tomcats.js";
 import { onScratchMachine, TOMCAT_BASE } from "./scratch-machine.js";
 
-if (!process.argv[2]) throw new Error("Name the folder of a release that is installed and built.");
+if (!process.argv[2]) throw new Error("Name the folder of a version that is installed and built.");
 const checkout = resolve(process.argv[2]);
 const library = join(checkout, "packages/session-mesh");
 const { version } = JSON.parse(readFileSync(join(library, "package.json"), "utf8"));
 const out = join(ROOT, "test/quick/compat/stored", version);
-if (existsSync(out)) throw new Error(`${out} exists, and a release's fixture never changes.`);
+if (existsSync(out)) throw new Error(`${out} exists, and a version's fixture never changes.`);
 
 const released: typeof import("session-mesh") = await import(
   pathToFileURL(join(library, "dist/index.js")).href
@@ -81,7 +81,7 @@ async function withRedis<T>(work: (client: RespConnection) => Promise<T>): Promi
 
 const send = (lines: readonly string[]): Promise<void> =>
   withRedis(async (client) => {
-    for (const line of lines) await client.call(...line.split(" "));
+    for (const line of lines) await client.say(line);
   });
 
 async function create(app: Mesh, value: object): Promise<string> {
@@ -93,11 +93,11 @@ async function create(app: Mesh, value: object): Promise<string> {
 
 async function load(app: Mesh, id: string) {
   const found = await app.sessions.load(id);
-  if (found.status !== "found") throw new Error(`The release has lost a session: ${found.status}`);
+  if (found.status !== "found") throw new Error(`The version has lost a session: ${found.status}`);
   return found.session;
 }
 
-/** Writes `NOTED`. Both commits are in one turn of the event loop, so neither node knows the other's. */
+/** Writes `NOTED`. Both commits are in one iteration of the event loop, so neither node knows the other's. */
 async function overlap(one: Mesh, two: Mesh): Promise<string> {
   const id = await create(one, content.NOTED.before);
   const [deleting, changing] = [await load(one, id), await load(two, id)];

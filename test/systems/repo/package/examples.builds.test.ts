@@ -17,7 +17,7 @@ import {
 } from "../../../kit/index.js";
 import { copyProject } from "../../../kit/packed/pinned.js";
 import { ROOT } from "../../../kit/sources.js";
-import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
+import { hasChromium, startChromium } from "../../visualizer/browser/chromium.js";
 import { canRunExamples, environment, EXAMPLES, install, run } from "./example-apps.js";
 import { npmPackage } from "../../../kit/packed/packing.js";
 
@@ -135,8 +135,7 @@ describe.skipIf(!canRunExamples).each(Object.keys(DEV) as Example[])("%s", (exam
   if (example === "next") {
     test.skipIf(!hasChromium)("writes nothing for a prefetch, and logs out", async () => {
       const { origin } = await startProduction(example);
-      const chromium = await launchChromium();
-      whenOver(() => chromium.close());
+      const chromium = await startChromium();
       const open = async () => {
         const tab = await (await chromium.newContext()).newPage();
         tab.setDefaultTimeout(MINUTES);

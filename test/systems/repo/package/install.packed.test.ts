@@ -86,12 +86,7 @@ async function serveTwice(
     const app = new Program("node", argumentsFor({ web, mesh, seed }), { cwd, env });
     onTestFinished(async () => void (await app.stop()));
     const origin = `http://127.0.0.1:${web}`;
-    const isReady = (): Promise<boolean> =>
-      fetch(`${origin}/readyz`).then(
-        ({ ok }) => ok,
-        () => false,
-      );
-    await app.until(`${origin} is ready`, isReady, 2 * MINUTES);
+    await app.untilAnswers(`${origin}/readyz`, 200);
     return origin;
   };
   // The second node is ready only when it has joined the first.

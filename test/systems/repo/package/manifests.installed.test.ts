@@ -11,11 +11,11 @@ import { load, loadAll } from "js-yaml";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { loadConfig } from "../../../../packages/sidecar/src/config/load.js";
 import {
+  closedLater,
   MINUTES,
   type Program,
   scratchDirectory,
   tempFolder,
-  whenOver,
   whyNoNamespaces,
 } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
@@ -175,8 +175,7 @@ describe.skipIf(whyNot)("pods", { timeout: 5 * MINUTES }, () => {
     ["tomcat", "IPv6"],
   ])("of %s share sessions over %s, pass their probes, and drain", async (folder, family) => {
     const manifests = new Manifests(folder);
-    const site = await openSite(2);
-    whenOver(() => site.close());
+    const site = closedLater(await openSite(2));
     const [one, two] = site.servers as [Server, Server];
     const addressOf = (server: Server): string =>
       family === "IPv4" ? server.address : server.address.replace("10.0.0.", "fd00::");

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { tempFolder, whenOver } from "../../../kit/index.js";
+import { closedLater, tempFolder } from "../../../kit/index.js";
 import { copyPackages } from "../../../kit/sites/machines.js";
 import { openSystemdSite, whyNoSystemd } from "../../../kit/sites/machines-systemd.js";
 
@@ -16,8 +16,7 @@ test(
     context.skip(whyNot !== undefined, whyNot);
     const folder = tempFolder();
     copyPackages(folder, ".rpm");
-    const site = await openSystemdSite(1);
-    whenOver(() => site.close());
+    const site = closedLater(await openSystemdSite(1));
     const server = site.servers[0]!;
     server.upload(join(folder, readdirSync(folder)[0]!));
     // On Debian, rpm's database knows none of the system's packages.

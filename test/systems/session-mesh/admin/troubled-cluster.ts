@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { configText } from "../../../../apps/cli/src/machine/config-text.js";
 import { KEY_FOLDER, STATE_FOLDER } from "../../../../apps/cli/src/host/layout.js";
 import { PortBlock, Program, scratchDirectory } from "../../../kit/index.js";
-import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { callOnce } from "../../../kit/sidecars/resp-connection.js";
 import { BARE_ENVIRONMENT, BUILT } from "../../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
 
@@ -197,14 +197,8 @@ export class TroubledCluster {
   }
 
   /** Sends a sidecar one command. */
-  async redis(name: Name, ...command: string[]): Promise<unknown> {
-    const connection = await RespConnection.open({ port: this.#ports[name].app });
-    try {
-      await connection.call("AUTH", SECRET);
-      return await connection.call(...command);
-    } finally {
-      connection.close();
-    }
+  redis(name: Name, ...command: string[]): Promise<unknown> {
+    return callOnce({ port: this.#ports[name].app }, ["AUTH", SECRET], command);
   }
 
   /** Runs `session-mesh` on a node's machine. */

@@ -12,10 +12,9 @@ import {
   runNode,
   tempFolder,
   until,
-  whenOver,
 } from "../../../kit/index.js";
 import { ROOT } from "../../../kit/sources.js";
-import { hasChromium, launchChromium } from "../../visualizer/browser/chromium.js";
+import { hasChromium, startChromium } from "../../visualizer/browser/chromium.js";
 
 async function copyExample(): Promise<string> {
   const folder = tempFolder();
@@ -74,8 +73,7 @@ test.runIf(hasChromium)(
   "no keystroke is lost in a deploy or a partition, and the logout closes the other tab",
   async () => {
     const { places, restart } = await startSite();
-    const browser = await launchChromium();
-    whenOver(() => browser.close());
+    const browser = await startChromium();
     const context = await browser.newContext();
     const [one, two] = [await context.newPage(), await context.newPage()];
     const untilBothShow = (text: string) =>

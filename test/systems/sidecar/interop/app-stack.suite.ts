@@ -12,7 +12,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { AppProcess } from "../../../kit/processes/app-process.js";
 import { startGate } from "../../../kit/nodes/gate.js";
 import { Browser } from "../../../kit/index.js";
-import { type Address, RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { type Address, callOnce } from "../../../kit/sidecars/resp-connection.js";
 import { type Machines, ONE_TARGET, type Target } from "./machines.js";
 import { shop } from "./shoppers.js";
 
@@ -178,10 +178,8 @@ async function redisKeys(stack: Stack, machine: Address): Promise<string[]> {
   return (await askRedis(stack, machine, ["KEYS", "*"])) as string[];
 }
 
-async function askRedis({ db = 0 }: Stack, machine: Address, args: string[]): Promise<unknown> {
-  const connection = await RespConnection.open(machine);
-  await connection.call("SELECT", String(db));
-  return connection.call(...args).finally(() => connection.close());
+function askRedis({ db = 0 }: Stack, machine: Address, args: string[]): Promise<unknown> {
+  return callOnce(machine, ["SELECT", String(db)], args);
 }
 
 /** Sends one text command on a connection of its own, and returns the reply. */

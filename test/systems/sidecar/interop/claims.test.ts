@@ -1,9 +1,8 @@
 /** P15: ways to claim something have one winner through three sidecars, as on the real servers. */
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { startRedis } from "../../../kit/sidecars/redis.js";
-import { Program, freePort, scratchDirectory, until } from "../../../kit/index.js";
-import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
-import { encodeCommand, valueOf } from "../../../kit/sidecars/resp-frame.js";
+import { freePort, Program, stoppedLater, tempFolder, until } from "../../../kit/index.js";
+import { connectTo } from "../../../kit/sidecars/resp-connection.js";
 import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 import { SidecarProcess, startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
 import { RawClient } from "../../../kit/sidecars/raw-client.js";
@@ -48,13 +47,8 @@ type Send = (lines: string) => Promise<unknown>;
 
 /** A client that pipelines lines with `; ` between them, and returns the last reply. */
 async function connect(port: number): Promise<Send> {
-  const connection = await RespConnection.open({ port });
-  onTestFinished(() => connection.close());
-  return async (text) => {
-    const commands = text.split("; ").map((line) => encodeCommand(line.split(" ")));
-    const frames = await connection.send(Buffer.concat(commands), commands.length);
-    return frames.slice(-1).map(valueOf)[0];
-  };
+  const connection = await connectTo({ port });
+  return (text) => connection.say(...text.split("; "));
 }
 
 /** The first line of memcached's reply. */
@@ -172,10 +166,8 @@ for (const [name, start, skipped] of [
 }
 
 test("a script and a transaction with several keys are each logged once, without their keys", async () => {
-  const { path: directory, remove } = scratchDirectory();
   const config = { listen: { port: 0 }, redis: { listen: "127.0.0.1:0" } };
-  const sidecar = new SidecarProcess({ config, directory });
-  onTestFinished(() => sidecar.stop().then(remove));
+  const sidecar = stoppedLater(new SidecarProcess({ config, directory: tempFolder() }));
   const send = await connect(Number((await sidecar.places()).redis[0]?.split(":").at(-1)));
   await send("EVAL return(1) 1 secret; MULTI; SET secret 1; GET secret; EXEC");
   await send("EVAL return(1) 2 secret b; EVAL return(2) 2 secret b");

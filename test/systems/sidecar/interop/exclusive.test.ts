@@ -1,8 +1,8 @@
 /** P15 through three sidecars: races of locks and tokens, while each sidecar is replaced too. */
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { until } from "../../../kit/index.js";
-import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
-import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
+import { connectTo, type RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { type Sidecar, startPatientSidecars, untilPeers } from "../../../kit/sidecars/sidecars.js";
 import { RawClient } from "../../../kit/sidecars/raw-client.js";
 
 /** On a busy machine, a sidecar must not be taken for cut off. */
@@ -24,23 +24,12 @@ async function another(): Promise<Sidecar> {
     ...CONFIG,
     seeds: sidecars.map(({ mesh }) => mesh),
   });
-  const client = await connect(added as Sidecar);
-  await until("it has its peers", async () => {
-    const info = (await client.call("MESH.INFO")) as unknown[];
-    return Number(info[info.indexOf("peers") + 1]) >= sidecars.length;
-  });
-  client.close();
+  await untilPeers((added as Sidecar).address, sidecars.length);
   return added as Sidecar;
 }
 
-function connect({ address }: Sidecar): Promise<RespConnection> {
-  return RespConnection.open(address);
-}
-
-async function connectAll(): Promise<RespConnection[]> {
-  const clients = await Promise.all(sidecars.map(connect));
-  onTestFinished(() => clients.forEach((client) => client.close()));
-  return clients;
+function connectAll(): Promise<RespConnection[]> {
+  return Promise.all(sidecars.map(({ address }) => connectTo(address)));
 }
 
 test.each([
@@ -99,7 +88,7 @@ test("no number is given out twice, and no command fails, while every sidecar is
   const count = (sidecar: Sidecar): (() => Promise<void>) => {
     const done = new AbortController();
     const loops = numbers.map(async (seen, key) => {
-      const client = await connect(sidecar);
+      const client = await connectTo(sidecar.address);
       while (!done.signal.aborted) {
         seen.push((await client.call("EVAL", COUNT, "1", `${prefix}${key}`)) as number);
       }

@@ -8,7 +8,7 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { scratchDirectory } from "@session-mesh/rig";
 import { afterAll, expect, test } from "vitest";
-import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { callOnce } from "../../../kit/sidecars/resp-connection.js";
 import { startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
 import { npmPackage } from "../../../kit/packed/packing.js";
@@ -32,15 +32,9 @@ test("two sidecars installed as documented form a mesh", async () => {
   ]);
   if (!one || !two) throw new Error("no two sidecars");
   try {
-    const [writer, reader] = [
-      await RespConnection.open(one.address),
-      await RespConnection.open(two.address),
-    ];
-    expect(String(await writer.call("SET", "user", "ada"))).toBe("OK");
-    expect(String(await reader.call("GET", "user"))).toBe("ada");
+    expect(String(await callOnce(one.address, ["SET", "user", "ada"]))).toBe("OK");
+    expect(String(await callOnce(two.address, ["GET", "user"]))).toBe("ada");
     expect((await fetch(`${one.admin}/visualizer/`)).status).toBe(200);
-    writer.close();
-    reader.close();
   } finally {
     await Promise.all([one.stop(), two.stop()]);
   }

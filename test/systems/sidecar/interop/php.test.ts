@@ -5,9 +5,9 @@
  */
 import { describe, expect, test } from "vitest";
 import { startGate } from "../../../kit/nodes/gate.js";
-import { Browser, whenOver } from "../../../kit/index.js";
+import { Browser, stoppedLater, whenOver } from "../../../kit/index.js";
 import { LinkedSidecars } from "../../../kit/sidecars/linked-sidecars.js";
-import { type Address, RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { type Address, callOnce } from "../../../kit/sidecars/resp-connection.js";
 import { type Stack, stackSuite } from "./app-stack.suite.js";
 import { startPhp } from "./apps.js";
 import { missing } from "../../../kit/processes/debian.js";
@@ -60,8 +60,7 @@ describe.skipIf(lacking !== "")(`php${lacking}`, () => {
 
   for (const target of sidecarsWith("two sidecars", JSON.parse(merging))) {
     test(`${target.name}: a slow request undoes no logout, with persistent connections and read_and_close`, async () => {
-      const machines = await target.start();
-      whenOver(() => machines.stop());
+      const machines = stoppedLater(await target.start());
       const [php, gate] = [
         await startPhp(aimedAt(machines.addresses[0], persistent)),
         await startGate(),
@@ -93,8 +92,7 @@ describe.skipIf(lacking !== "")(`php${lacking}`, () => {
     "a page that cannot reach a session from during a partition $name",
     { timeout: 90_000 },
     async ({ config, healed }) => {
-      const sidecars = new LinkedSidecars();
-      whenOver(() => sidecars.stop());
+      const sidecars = stoppedLater(new LinkedSidecars());
       const pages: string[] = [];
       while (pages.length < 2) {
         const php = await startPhp(aimedAt((await sidecars.start(config)).address, plain));
@@ -143,11 +141,7 @@ describe.skipIf(lacking !== "")(`php${lacking}`, () => {
 
 /** Whether a session on that machine has a lock. */
 async function isLocked(machine: Address): Promise<boolean> {
-  const connection = await RespConnection.open(machine);
-  const [, keys] = (await connection.call("SCAN", "0", "MATCH", "*_LOCK", "COUNT", "1000")) as [
-    string,
-    string[],
-  ];
-  connection.close();
+  const scan = ["SCAN", "0", "MATCH", "*_LOCK", "COUNT", "1000"];
+  const [, keys] = (await callOnce(machine, scan)) as [string, string[]];
   return keys.length > 0;
 }

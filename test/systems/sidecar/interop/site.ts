@@ -4,6 +4,7 @@ import {
   freePort,
   nginxCommand,
   Program,
+  stoppedLater,
   tempFolder,
   until,
   whenOver,
@@ -34,9 +35,7 @@ function folderWith(files: Readonly<Record<string, string>>): string {
 }
 
 function start(name: keyof typeof PROGRAMS, cwd: string, ...args: string[]): Program {
-  const program = new Program(PROGRAMS[name], args, { cwd, detached: true });
-  whenOver(() => program.stop());
-  return program;
+  return stoppedLater(new Program(PROGRAMS[name], args, { cwd, detached: true }));
 }
 
 function startNginx(http: string): Program {

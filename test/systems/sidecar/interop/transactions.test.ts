@@ -1,7 +1,6 @@
 /** Transactions where a sidecar is more than one Redis server: peers, slices and bounds. */
-import { expect, onTestFinished, test, vi } from "vitest";
-import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
-import { encodeCommand, valueOf } from "../../../kit/sidecars/resp-frame.js";
+import { expect, test, vi } from "vitest";
+import { connectTo } from "../../../kit/sidecars/resp-connection.js";
 import { type Sidecar, startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
 import { sharedSetup } from "../../../kit/runner/shared-setup.js";
 
@@ -21,12 +20,8 @@ sharedSetup({
 
 /** A client that pipelines lines, and returns the last reply. */
 async function client(machine = 0): Promise<(...lines: string[]) => Promise<unknown>> {
-  const connection = await RespConnection.open((sidecars[machine] as Sidecar).address);
-  onTestFinished(() => connection.close());
-  return async (...lines) => {
-    const bytes = Buffer.concat(lines.map((line) => encodeCommand(line.split(" "))));
-    return (await connection.send(bytes, lines.length)).slice(-1).map(valueOf)[0];
-  };
+  const connection = await connectTo((sidecars[machine] as Sidecar).address);
+  return (...lines) => connection.say(...lines);
 }
 
 test("the other machine has all writes when EXEC answers", async () => {

@@ -6,7 +6,7 @@ import { BUILT } from "../../../kit/sidecars/sidecars.js";
 import { startApache } from "../../../kit/sites/proxies.js";
 import { expectFirstRelease, rolledBack } from "./expectations.js";
 import { type Machine, PATIENCE_MS } from "./machine.js";
-import { answersDuring, missing, RELEASES, shareSite, WHOLE } from "./site.js";
+import { answersDuring, missing, VERSIONS, shareSite, WHOLE } from "./site.js";
 
 const APACHE = "/usr/sbin/apache2";
 const MODULES =
@@ -21,11 +21,11 @@ function startPrintedApache(machines: readonly Machine[]): Promise<string> {
   return startApache(MODULES, `KeepAlive Off\n${lines}`, "/shop/");
 }
 
-describe.skipIf(missing || !existsSync(APACHE)).each(RELEASES)(
+describe.skipIf(missing || !existsSync(APACHE)).each(VERSIONS)(
   "tomcat deploy on two of Tomcat %s",
   { timeout: 2 * PATIENCE_MS },
-  (release) => {
-    const site = shareSite(release);
+  (version) => {
+    const site = shareSite(version);
 
     test("fails no request behind Apache's health checks", async () => {
       const { machine, otherMachine, wars, war } = site();

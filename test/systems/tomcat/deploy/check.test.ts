@@ -6,7 +6,7 @@ import type { CheckResult } from "../../../../apps/cli/src/tomcat/release/check-
 import { Browser, whenOver } from "../../../kit/index.js";
 import { portOf } from "../cluster.js";
 import { answerOf, type Machine, managerWith, PATIENCE_MS } from "./machine.js";
-import { answersDuring, missing, RELEASES, shareSite, WHOLE } from "./site.js";
+import { answersDuring, missing, VERSIONS, shareSite, WHOLE } from "./site.js";
 import { CHANGES, classesWith } from "./wars.js";
 
 const KINDS = Object.keys(CHANGES);
@@ -32,11 +32,11 @@ const readingWith = (code: string): string =>
       private void readObject(ObjectInputStream in) throws Exception { ${code} } }`,
   });
 
-describe.skipIf(missing).each(RELEASES)(
+describe.skipIf(missing).each(VERSIONS)(
   "tomcat check on Tomcat %s",
   { timeout: 2 * PATIENCE_MS },
-  (release) => {
-    const site = shareSite(release);
+  (version) => {
+    const site = shareSite(version);
 
     beforeEach(async () => {
       const redis = new Redis(portOf(site().sidecar), "127.0.0.1");

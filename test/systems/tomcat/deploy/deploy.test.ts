@@ -15,7 +15,7 @@ import { Program } from "../../../kit/index.js";
 import { BUILT } from "../../../kit/sidecars/sidecars.js";
 import { expectFirstRelease, rolledBack } from "./expectations.js";
 import { type Machine, PATIENCE_MS, ROUTE, USER } from "./machine.js";
-import { answersDuring, missing, RELEASES, shareSite, WHOLE } from "./site.js";
+import { answersDuring, missing, VERSIONS, shareSite, WHOLE } from "./site.js";
 
 const CONTEXT_FILE = "conf/Catalina/localhost/shop.xml";
 
@@ -43,11 +43,11 @@ async function expectRollbackWithFiles(
   for (const name of [...uploads, "media"]) unlinkSync(join(machine.base, "webapps/shop", name));
 }
 
-describe.skipIf(missing).each(RELEASES)(
+describe.skipIf(missing).each(VERSIONS)(
   "tomcat deploy on Tomcat %s",
   { timeout: 2 * PATIENCE_MS },
-  (release) => {
-    const site = shareSite(release);
+  (version) => {
+    const site = shareSite(version);
 
     test("fails no request without health checks when a WAR is misnamed or truncated, or its listener throws", async () => {
       const { machine, wars, war } = site();

@@ -7,7 +7,7 @@ import { askPage } from "../../../../apps/cli/src/tomcat/release/probe.js";
 import { Browser, runNode } from "../../../kit/index.js";
 import { BUILT } from "../../../kit/sidecars/sidecars.js";
 import { answerOf, PATIENCE_MS } from "./machine.js";
-import { missing, RELEASES, shareSite } from "./site.js";
+import { missing, VERSIONS, shareSite } from "./site.js";
 
 const PAGE = `<%@ page errorPage="sorry.jsp" %><%
   for (int i = Integer.parseInt(request.getParameter("kb")) * 128; i > 0; i--) out.print("12345678");
@@ -21,10 +21,10 @@ const WEB_XML = `<web-app><servlet>
 </servlet-mapping></web-app>`;
 
 /** Debian has no compiler for the JSPs of Tomcat 11. */
-const WITH_JASPER = RELEASES.filter((each) => each !== "11");
+const WITH_JASPER = VERSIONS.filter((each) => each !== "11");
 
-describe.skipIf(missing).each(WITH_JASPER)("on Tomcat %s", { timeout: PATIENCE_MS }, (release) => {
-  const site = shareSite(release);
+describe.skipIf(missing).each(WITH_JASPER)("on Tomcat %s", { timeout: PATIENCE_MS }, (version) => {
+  const site = shareSite(version);
 
   beforeAll(async () => {
     const { machine } = site();

@@ -6,7 +6,7 @@ import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { BUILT } from "../../../kit/sidecars/sidecars.js";
 import { missingProxy, startHaproxy } from "../../../kit/sites/proxies.js";
 import { answerOf, PATIENCE_MS } from "./machine.js";
-import { answersDuring, missing, RELEASES, shareSite, WHOLE } from "./site.js";
+import { answersDuring, missing, VERSIONS, shareSite, WHOLE } from "./site.js";
 import { classesWith } from "./wars.js";
 
 const [BACKEND = ""] = blocksOf(
@@ -14,11 +14,11 @@ const [BACKEND = ""] = blocksOf(
   "haproxy",
 );
 
-describe.skipIf(missing ?? missingProxy).each(RELEASES)(
+describe.skipIf(missing ?? missingProxy).each(VERSIONS)(
   "the only Tomcat %s",
   { timeout: 2 * PATIENCE_MS },
-  (release) => {
-    const site = shareSite(release);
+  (version) => {
+    const site = shareSite(version);
 
     test("fails no request for a release that works, or for one that does not start", async () => {
       const { machine, wars } = site();

@@ -18,7 +18,7 @@ import { runningTomcats } from "../../../../apps/cli/src/tomcat/local/processes.
 import { findRunningTomcat } from "../../../../apps/cli/src/tomcat/local/running-tomcat.js";
 import { BUILT } from "../../../kit/sidecars/sidecars.js";
 import { ROOT } from "../../../kit/sources.js";
-import { jarsOf, type Release } from "../../../kit/sites/tomcats.js";
+import { jarsOf, type TomcatVersion } from "../../../kit/sites/tomcats.js";
 
 export const ROUTE = "/META-INF/session-mesh/ready";
 export const PATIENCE_MS = 300_000;
@@ -30,7 +30,7 @@ const JSP_COMPILER = "/usr/share/java/eclipse-jdt-core.jar";
 export const USER = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
 
 interface Setup {
-  readonly release: Release;
+  readonly version: TomcatVersion;
   readonly sidecarPort: number;
   readonly war: string;
   /** The text of its front page. */
@@ -47,11 +47,11 @@ export class Machine {
     this.war = join(base, "webapps/shop.war");
   }
 
-  async start({ release, sidecarPort, war, page = "first" }: Setup): Promise<void> {
+  async start({ version, sidecarPort, war, page = "first" }: Setup): Promise<void> {
     const manager = managerWith('allow="*"');
     const port = await freePort();
     this.url = `http://127.0.0.1:${port}`;
-    const jar = `session-mesh-tomcat${release === "9" ? 9 : 10}.jar`;
+    const jar = `session-mesh-tomcat${version === "9" ? 9 : 10}.jar`;
     writeTomcatBase(this.base, {
       server: 'portOffset="1"',
       connectors: "&connector;",
@@ -67,7 +67,7 @@ export class Machine {
         "logs/catalina.out": "",
       },
       copies: { "webapps/shop.war": war },
-      jars: [join(ROOT, "packages/tomcat/dist/jars", jar), ...jarsOf(release), JSP_COMPILER],
+      jars: [join(ROOT, "packages/tomcat/dist/jars", jar), ...jarsOf(version), JSP_COMPILER],
     });
     this.handOver(".");
     const log = openSync(join(this.base, "logs/catalina.out"), "a");

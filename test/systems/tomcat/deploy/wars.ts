@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { jarsOf, type Release } from "../../../kit/sites/tomcats.js";
+import { jarsOf, type TomcatVersion } from "../../../kit/sites/tomcats.js";
 
 const run = promisify(execFile);
 const QUICK = ["-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"];
@@ -104,13 +104,13 @@ export function classesWith(
 /** Builds WARs in a folder. */
 export class Wars {
   readonly #folder: string;
-  readonly #release: Release;
+  readonly #version: TomcatVersion;
   readonly #compiled = new Map<string, string>();
   #count = 0;
 
-  constructor(folder: string, release: Release) {
+  constructor(folder: string, version: TomcatVersion) {
     this.#folder = folder;
-    this.#release = release;
+    this.#version = version;
   }
 
   /** The shop answers with its `name`. Shop.java lists the names that make it misbehave. */
@@ -128,10 +128,10 @@ export class Wars {
     const code = this.#newFolder();
     const source = join(this.#newFolder(), "Shop.java");
     const shop = readFileSync(new URL("../java/release/shop/Shop.java", import.meta.url), "utf8");
-    writeFileSync(source, this.#release === "9" ? shop.replaceAll("jakarta.", "javax.") : shop);
+    writeFileSync(source, this.#version === "9" ? shop.replaceAll("jakarta.", "javax.") : shop);
     const values = join(source, "../Values.java");
     writeFileSync(values, `package shop; import java.io.*;\n${classes}`);
-    const path = jarsOf(this.#release).join(":");
+    const path = jarsOf(this.#version).join(":");
     await run("javac", [
       ...QUICK,
       "-cp",

@@ -3,10 +3,10 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { bundled } from "../../../kit/processes/bundled.js";
 import { freePort, Program, tempFolder } from "../../../kit/index.js";
-import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { connectTo } from "../../../kit/sidecars/resp-connection.js";
 import { BUILT, type Sidecar } from "../../../kit/sidecars/sidecars.js";
 import { startApache } from "../../../kit/sites/proxies.js";
 import { ROOT } from "../../../kit/sources.js";
@@ -61,13 +61,6 @@ export function meshOnly(started: () => MeshSite): void {
   outages(started);
 }
 
-async function connectTo(sidecar: Sidecar | undefined): Promise<RespConnection> {
-  const redis = await RespConnection.open((sidecar as Sidecar).address);
-  onTestFinished(() => redis.close());
-  await redis.call("AUTH", SIDECAR_PASSWORD);
-  return redis;
-}
-
 function classes(started: () => MeshSite): void {
   test("a value is read with any class only under its own MAC", async () => {
     const { site, sidecars } = started();
@@ -75,7 +68,7 @@ function classes(started: () => MeshSite): void {
     await user.get(site[0], "/unsealed/set?name=x&value=seat");
     await user.get(site[0], "/unsealed/set?name=jdk&value=list");
     await other.get(site[0], "/privileged/set?name=y&value=1");
-    const redis = await connectTo(sidecars[0]);
+    const redis = await connectTo(sidecars[0]!.address, SIDECAR_PASSWORD);
     const key = `tomcat:/unsealed:${user.id}`;
     const bytesOf = async (field: string): Promise<Buffer> =>
       Buffer.from((await redis.call("HGET", key, field)) as string, "latin1");
@@ -106,7 +99,7 @@ function classes(started: () => MeshSite): void {
     await user.get(site[0], "/unsealed/set?name=x&value=list");
     expect(await text(user, site[0], "/unsealed/set?name=y&value=deep")).toBe("status 500");
     await expect.poll(site[0].log, PATIENT).toMatch(/it has more (than 1000 )?levels/);
-    const redis = await connectTo(sidecars[0]);
+    const redis = await connectTo(sidecars[0]!.address, SIDECAR_PASSWORD);
     const key = `tomcat:/unsealed:${user.id}`;
     const list = Buffer.from((await redis.call("HGET", key, "a:x")) as string, "latin1");
     // An empty ArrayList ends with its size, a block with its capacity, and an end mark.
@@ -176,7 +169,7 @@ function secrets(started: () => MeshSite): void {
     await signedOn.get(first, `/set?name=id&value=${signedOn.id}`);
     asked.cookies.set("remember-me", "the-cookie-of-another-application");
     await asked.get(site[0], "/examples/jsp/security/protected/index.jsp");
-    const redis = await connectTo(sidecars[0]);
+    const redis = await connectTo(sidecars[0]!.address, SIDECAR_PASSWORD);
     let stored = "";
     for (const key of (await redis.call("KEYS", "*")) as string[]) {
       stored += String(await redis.call("HGETALL", key));
@@ -204,7 +197,7 @@ function secrets(started: () => MeshSite): void {
     await ada.get(site[0], `${app}/login?name=ada`);
     await other.get(site[0], `${app}/set?name=x&value=1`);
     expect(await text(ada, site[1], `${app}/user`)).toBe(ACCEPTED);
-    const redis = await connectTo(sidecars[1]);
+    const redis = await connectTo(sidecars[1]!.address, SIDECAR_PASSWORD);
     const keyOf = ({ id }: Browser): string => `tomcat:${app || "/"}:${id}`;
     if (how === "unsigned") await redis.call("HDEL", keyOf(ada), "g");
     if (how === "altered") await redis.call("HSET", keyOf(ada), "p", "BASIC\0ada\0user\0admin");
@@ -220,7 +213,7 @@ function secrets(started: () => MeshSite): void {
     const [ada, other] = [new Browser(), new Browser()];
     await ada.get(site[0], "/privileged-keyless/login?name=ada");
     await other.get(site[0], "/privileged-keyless/set?name=x&value=1");
-    const redis = await connectTo(sidecars[0]);
+    const redis = await connectTo(sidecars[0]!.address, SIDECAR_PASSWORD);
     await redis.call("HSET", `tomcat:/privileged-keyless:${other.id}`, "p", "BASIC\0ada\0user");
     expect(await text(other, site[0], "/privileged-keyless/user")).toBe(REFUSED);
     expect(await text(ada, site[0], "/privileged-keyless/user")).toBe(ACCEPTED);
@@ -272,7 +265,7 @@ function costs(started: () => MeshSite): void {
     const { site, sidecars } = started();
     const user = new Browser();
     await user.get(site[0], "/explicit/set?name=list&value=list");
-    const redis = await connectTo(sidecars[0]);
+    const redis = await connectTo(sidecars[0]!.address, SIDECAR_PASSWORD);
     const stored = () => redis.call("HGET", `tomcat:/explicit:${user.id}`, "a:list");
     await user.get(site[0], "/explicit/add?name=list&value=pear");
     expect(await stored()).not.toContain("pear");
@@ -328,7 +321,7 @@ function operation(started: () => MeshSite): void {
     const user = new Browser();
     await user.get(first, "/login?name=grace");
     await user.get(second, "/b/secret/user");
-    const redis = await connectTo(sidecars[1]);
+    const redis = await connectTo(sidecars[1]!.address, SIDECAR_PASSWORD);
     const [, node] = (await redis.call("MESH.INFO")) as string[];
     const run = async (...words: string[]): Promise<string> => {
       const main = bundled("apps/cli", "src/main.ts");

@@ -1,4 +1,4 @@
-/** Scenarios for the probe, which runs on every release of Tomcat. */
+/** Scenarios for the probe, which runs on every version of Tomcat. */
 import { setTimeout as pause } from "node:timers/promises";
 import { Browser } from "../browser.js";
 import { heard, heardAfter, openSocket, type Scenario, text, whileHeld } from "./scenario.js";

@@ -116,7 +116,7 @@ export class Hosts extends SystemdSite<Host> {
     await one.run("node /usr/bin/session-mesh init");
     await two.run("node /usr/bin/session-mesh join", one.read("/etc/session-mesh/join-token"));
     await this.untilSidecarsAreUp();
-    for (const release of ["9", "10"] as const) this.#compile(release);
+    for (const version of ["9", "10"] as const) this.#compile(version);
   }
 
   async untilSidecarsAreUp(): Promise<void> {
@@ -180,14 +180,14 @@ export class Hosts extends SystemdSite<Host> {
     return join(this.folder, `tomcat-${version}.tar.gz`);
   }
 
-  #compile(release: "9" | "10"): void {
-    const app = join(this.folder, release);
+  #compile(version: "9" | "10"): void {
+    const app = join(this.folder, version);
     cpSync(join(SOURCES, "web.xml"), join(app, "WEB-INF/web.xml"));
     compileJava(join(app, "WEB-INF/classes"), {
       sources: [SOURCES],
-      classPath: jarsOf(release),
-      flags: ["--release", release === "9" ? "8" : "11"],
-      isJavax: release === "9",
+      classPath: jarsOf(version),
+      flags: ["--release", version === "9" ? "8" : "11"],
+      isJavax: version === "9",
     });
   }
 }

@@ -5,17 +5,17 @@ import { describe, expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { MINUTES, READINESS_PATH, until, whenOver } from "../../../kit/index.js";
-import { missingFor, type Release } from "../../../kit/sites/tomcats.js";
+import { missingFor, type TomcatVersion } from "../../../kit/sites/tomcats.js";
 import { prepareMachines } from "./machines.js";
 
 const CART = "/shop/do/cart";
-const RELEASES: Release[] = IS_EXHAUSTIVE ? ["9", "10", "11"] : ["10"];
-const missing = RELEASES.map(missingFor).find(Boolean);
+const VERSIONS: TomcatVersion[] = IS_EXHAUSTIVE ? ["9", "10", "11"] : ["10"];
+const missing = VERSIONS.map(missingFor).find(Boolean);
 if (missing) process.stderr.write(`Tomcat's drain is not tested: ${missing}\n`);
 
-describe.skipIf(missing).each(RELEASES)("Tomcat %s", { timeout: 3 * MINUTES }, (release) => {
+describe.skipIf(missing).each(VERSIONS)("Tomcat %s", { timeout: 3 * MINUTES }, (version) => {
   test("holds requests with half of its threads, and answers 404 once the application is removed", async () => {
-    const [machine] = await prepareMachines([release], {
+    const [machine] = await prepareMachines([version], {
       connector: 'maxThreads="10"',
       manager: 'noticeMs="0"',
     });
@@ -52,7 +52,7 @@ describe.skipIf(missing).each(RELEASES)("Tomcat %s", { timeout: 3 * MINUTES }, (
   });
 
   test("closes its port after noticeMs, and waits for a download but not for a WebSocket", async () => {
-    const [machine] = await prepareMachines([release], {
+    const [machine] = await prepareMachines([version], {
       manager: 'noticeMs="3000" drainMs="600000"',
     });
     await machine.start();
@@ -76,7 +76,7 @@ describe.skipIf(missing).each(RELEASES)("Tomcat %s", { timeout: 3 * MINUTES }, (
   });
 
   test("in Kubernetes, ends kept connections while its port is still open", async () => {
-    const [machine] = await prepareMachines([release], { manager: 'noticeMs="600000"' });
+    const [machine] = await prepareMachines([version], { manager: 'noticeMs="600000"' });
     vi.stubEnv("KUBERNETES_SERVICE_HOST", "127.0.0.1");
     await machine.start().finally(() => vi.unstubAllEnvs());
     const { url, child } = machine.tomcat;
@@ -101,7 +101,7 @@ describe.skipIf(missing).each(RELEASES)("Tomcat %s", { timeout: 3 * MINUTES }, (
   });
 
   test("holds a request for holdMs at most, and warns of slow health checks", async () => {
-    const [machine] = await prepareMachines([release], {
+    const [machine] = await prepareMachines([version], {
       manager: 'noticeMs="1000" holdMs="1000"',
     });
     await machine.start();
@@ -116,7 +116,7 @@ describe.skipIf(missing).each(RELEASES)("Tomcat %s", { timeout: 3 * MINUTES }, (
   });
 
   test("holds requests while a broken WAR is taken back, and reports one at its start", async () => {
-    const [machine] = await prepareMachines([release]);
+    const [machine] = await prepareMachines([version]);
     machine.write("webapps/shop.war", "PK");
     await machine.start();
     expect(await machine.statusOf(`${READINESS_PATH}?app=/shop`)).toBe(503);

@@ -7,7 +7,7 @@ import { SessionAdapter } from "../../../../packages/session-mesh/src/request/se
 import { encodeRevisions } from "../../../../packages/session-mesh/src/request/version-cookies.js";
 import { breakUpSql } from "../../../../packages/session-mesh/src/values/firewall-rules.js";
 import { freezeDate } from "../../../kit/frozen-date.js";
-import { SECRET, startCluster, whenOver } from "../../../kit/index.js";
+import { closedLater, SECRET, startCluster, stoppedLater } from "../../../kit/index.js";
 import { startPatientSidecars } from "../../../kit/sidecars/sidecars.js";
 import { missingProxy, startApache } from "../../../kit/sites/proxies.js";
 import { missingFor, TomcatFactory } from "../../../kit/sites/tomcats.js";
@@ -52,10 +52,8 @@ async function expectAccepted(nextValue: (count: number) => string | Promise<str
 
 describe.skipIf(missing)("ModSecurity accepts", { timeout: 300_000 }, () => {
   test("Tomcat's session IDs, with a hyphen in the route", async () => {
-    const sidecar = (await startPatientSidecars(1))[0]!;
-    whenOver(() => sidecar.stop());
-    const factory = new TomcatFactory("9");
-    whenOver(() => factory.close());
+    const sidecar = stoppedLater((await startPatientSidecars(1))[0]!);
+    const factory = closedLater(new TomcatFactory("9"));
     const tomcat = await factory.start(portOf(sidecar), { route: "tomcat-1" });
     await expectAccepted(async () => {
       const user = new Browser();

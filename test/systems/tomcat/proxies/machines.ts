@@ -23,7 +23,7 @@ import { portOf } from "../cluster.js";
 import { realmOf } from "../differential/site.js";
 import {
   type JAVA_21,
-  type Release,
+  type TomcatVersion,
   type Tomcat,
   TomcatFactory,
 } from "../../../kit/sites/tomcats.js";
@@ -131,16 +131,16 @@ export class Machine {
   }
 }
 
-/** One machine for each release, with shop.war. Their Tomcats have not started yet. */
-export async function prepareMachines<const T extends readonly Release[]>(
-  releases: T,
+/** One machine for each version, with shop.war. Their Tomcats have not started yet. */
+export async function prepareMachines<const T extends readonly TomcatVersion[]>(
+  versions: T,
   options: Options = {},
 ): Promise<{ -readonly [K in keyof T]: Machine }> {
   const start = options.isAlone ? startSidecars : startPatientSidecars;
-  const sidecars = await start(releases.length, { admin: { port: 0 } });
+  const sidecars = await start(versions.length, { admin: { port: 0 } });
   whenOver(() => Promise.all(sidecars.map((each) => each.stop())));
-  const machines = releases.map(async (release, index) => {
-    const factory = new TomcatFactory(release);
+  const machines = versions.map(async (version, index) => {
+    const factory = new TomcatFactory(version);
     const ports = { http: await freePort(), ajp: await freePort() };
     const machine = new Machine(factory, sidecars[index] as Sidecar, ports);
     whenOver(() => Promise.all([factory.close(), machine.sidecar.stop()]));

@@ -1,10 +1,11 @@
 /** The lines of `session-mesh apache` in a real Apache, before servers that stand for Tomcats. */
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { createServer, get, type IncomingMessage } from "node:http";
+import { createServer, type IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { Browser, freePort, MINUTES, READINESS_PATH, until, whenOver } from "../../../kit/index.js";
+import { begin } from "../../../kit/nodes/admin-reader.js";
 import { BUILT } from "../../../kit/sidecars/sidecars.js";
 import { missingProxy, startApache } from "../../../kit/sites/proxies.js";
 
@@ -56,14 +57,8 @@ async function startSite(modules: string, flags: string[], place = (lines: strin
   return { members, url, visited };
 }
 
-function ask(url: string, host: string): Promise<IncomingMessage> {
-  const headers = { host, "x-forwarded-proto": "https" };
-  return new Promise((resolve, reject) => {
-    get(url, { headers, agent: false }, (response) => resolve(response.resume())).on(
-      "error",
-      reject,
-    );
-  });
+async function ask(url: string, host: string): Promise<IncomingMessage> {
+  return (await begin(url, { headers: { host, "x-forwarded-proto": "https" } })).resume();
 }
 
 /** Loopback is made a public address, so that the test is a visitor. */

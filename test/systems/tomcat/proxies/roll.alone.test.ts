@@ -7,7 +7,7 @@ import { Crowd } from "../../../kit/crowd/crowd.js";
 import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { MINUTES, whenOver } from "../../../kit/index.js";
 import { missingProxy } from "../../../kit/sites/proxies.js";
-import { missingFor, type Release } from "../../../kit/sites/tomcats.js";
+import { missingFor, type TomcatVersion } from "../../../kit/sites/tomcats.js";
 import { type Machine, prepareMachines } from "./machines.js";
 import { PROXIES } from "./proxies.js";
 
@@ -82,7 +82,7 @@ const STEPS: Record<string, Step> = {
   },
 };
 
-const PAIRS: [Release, Release][] = IS_EXHAUSTIVE
+const PAIRS: [TomcatVersion, TomcatVersion][] = IS_EXHAUSTIVE
   ? [
       ["9", "11"],
       ["10", "10"],

@@ -8,14 +8,14 @@ import { IS_EXHAUSTIVE } from "../../../kit/runner/repetition.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { missingProxy } from "../../../kit/sites/proxies.js";
 import { Browser } from "../browser.js";
-import { missingFor, type Release } from "../../../kit/sites/tomcats.js";
+import { missingFor, type TomcatVersion } from "../../../kit/sites/tomcats.js";
 import { type Machine, prepareMachines } from "./machines.js";
 import { PROXIES } from "./proxies.js";
 
 const [CART, ORDER] = ["/shop/do/cart", "/shop/do/cart?order=book"];
 const SAVED = "work/Catalina/localhost/shop/SESSIONS.ser";
 const PLAIN = '<Context><Manager pathname="SESSIONS.ser" persistAuthentication="true"/></Context>';
-const RELEASES: Release[] = IS_EXHAUSTIVE ? ["9", "10", "11"] : ["9"];
+const VERSIONS: TomcatVersion[] = IS_EXHAUSTIVE ? ["9", "10", "11"] : ["9"];
 
 const missing = missingProxy ?? missingFor("9") ?? missingFor("11");
 if (missing) process.stderr.write(`Routes and adoption are not tested: ${missing}\n`);
@@ -76,10 +76,10 @@ describe.skipIf(missing)("a sticky site", { timeout: 4 * MINUTES }, () => {
     expect(await countOf(before, second)).toBe("0");
   });
 
-  test.each(RELEASES)(
+  test.each(VERSIONS)(
     "of Tomcat %s is adopted in a roll, never over what the cluster knows",
-    async (release) => {
-      const [one, two] = await prepareMachines([release, release]);
+    async (version) => {
+      const [one, two] = await prepareMachines([version, version]);
       one.write("conf/context.xml", PLAIN);
       await one.start();
       const [buyer, leaver] = [new Browser(), new Browser()];

@@ -5,7 +5,7 @@ import { basename, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { areSplit, ItemShopper } from "../../../kit/crowd/item-shopper.js";
-import { packJar, tempFolder, until, whenOver } from "../../../kit/index.js";
+import { closedLater, packJar, tempFolder, until, whenOver } from "../../../kit/index.js";
 import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import { startSidecar } from "../../../kit/sidecars/sidecars.js";
 import { missingProxy, startHaproxy } from "../../../kit/sites/proxies.js";
@@ -104,8 +104,7 @@ async function deploy(machine: Machine, war: string): Promise<void> {
 
 /** Returns the WARs of two releases. */
 function buildCarts(folder: string): string[] {
-  const factory = new TomcatFactory("10");
-  whenOver(() => factory.close());
+  const factory = closedLater(new TomcatFactory("10"));
   const app = factory.compiledApp("carts");
   return ["1", "2"].map((release) => {
     writeFileSync(join(app, "release"), release);
@@ -116,7 +115,6 @@ function buildCarts(folder: string): string[] {
 /** One after the other, because a start finds its sidecar through the environment. */
 async function startMachines(folder: string, war: string): Promise<Record<Name, Machine>> {
   const [seeds, machines] = [[] as string[], {} as Record<Name, Machine>];
-  whenOver(() => vi.unstubAllEnvs());
   for (const node of NAMES) {
     // Tomcat runs as another user, who must be able to enter it.
     mkdirSync(join(folder, node));
@@ -126,7 +124,7 @@ async function startMachines(folder: string, war: string): Promise<Record<Name, 
     seeds.push(sidecar.mesh);
     machines[node] = new Machine(join(folder, node, "tomcat"));
     whenOver(() => machines[node].kill());
-    await machines[node].start({ release: "10", sidecarPort: portOf(sidecar), war, page: "" });
+    await machines[node].start({ version: "10", sidecarPort: portOf(sidecar), war, page: "" });
   }
   return machines;
 }

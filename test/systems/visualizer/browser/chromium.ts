@@ -5,6 +5,7 @@
 import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { type Browser, chromium } from "playwright-core";
+import { closedLater } from "../../../kit/cleanup.js";
 
 /** Nothing here needs a sandbox, a screen or a network. */
 const FLAGS = [
@@ -36,6 +37,11 @@ export function launchChromium(namespace?: string): Promise<Browser> {
     env: { ...process.env, NAMESPACE: namespace, PROGRAM: executablePath ?? "" },
     args: FLAGS,
   });
+}
+
+/** The same, until the test is over. */
+export async function startChromium(namespace?: string): Promise<Browser> {
+  return closedLater(await launchChromium(namespace));
 }
 
 function chromiumPath(): string | undefined {

@@ -1,8 +1,8 @@
 /** What the simulated page says when a visitor does what no story has planned. */
-import type { Browser, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { type BuiltPage, serveBuiltPage } from "./built-page.js";
-import { hasChromium, launchChromium } from "./chromium.js";
+import type { Page } from "playwright-core";
+import { afterEach, describe, expect, test } from "vitest";
+import { hasChromium } from "./chromium.js";
+import { shareVisit } from "./visit.js";
 
 const TIMEOUT_MS = 120_000;
 const SOON = { timeout: 40_000 };
@@ -13,25 +13,14 @@ const BEGIN = `2000${write("n1", { user: "Ada", city: "Paris" })};2400users~8`;
 const CUT = "4000cut~n1~n2;4000cut~n1~n3;4000cut~n1~n4";
 
 describe.skipIf(!hasChromium)("a visitor who interferes", { timeout: TIMEOUT_MS }, () => {
-  let built: BuiltPage;
-  let browser: Browser;
+  const visit = shareVisit(TIMEOUT_MS);
   let page: Page;
-
-  beforeAll(async () => {
-    built = await serveBuiltPage();
-    browser = await launchChromium();
-  }, TIMEOUT_MS);
-
-  afterAll(async () => {
-    await browser?.close();
-    await built?.close();
-  });
 
   afterEach(() => page.close());
 
   async function open(path: string, width = 1_280): Promise<void> {
-    page = await browser.newPage({ viewport: { width, height: 900 } });
-    await page.goto(new URL(path, built.url).href);
+    page = await visit.browser.newPage({ viewport: { width, height: 900 } });
+    await page.goto(new URL(path, visit.url).href);
   }
 
   const textOf = (selector: string) => expect.poll(() => page.locator(selector).innerText(), SOON);

@@ -1,40 +1,28 @@
 /** The lesson "Why the copies agree" in the built page. */
 import { createRequire } from "node:module";
 import type { AxeResults } from "axe-core";
-import type { Browser, BrowserContextOptions, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import type { BrowserContextOptions, Page } from "playwright-core";
+import { afterEach, describe, expect, test } from "vitest";
 import { STEPS } from "../../../../apps/visualizer/src/lesson/steps.js";
-import { type BuiltPage, serveBuiltPage } from "./built-page.js";
-import { hasChromium, launchChromium } from "./chromium.js";
-import { noteComplaints } from "./visit.js";
+import { hasChromium } from "./chromium.js";
+import { noteComplaints, shareVisit } from "./visit.js";
 
 const TIMEOUT_MS = 120_000;
 const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
 
 describe.skipIf(!hasChromium)("the lesson", { timeout: TIMEOUT_MS }, () => {
-  let built: BuiltPage;
-  let browser: Browser;
+  const visit = shareVisit(TIMEOUT_MS);
   const complaints: string[] = [];
 
-  beforeAll(async () => {
-    built = await serveBuiltPage();
-    browser = await launchChromium();
-  }, TIMEOUT_MS);
-
-  afterAll(async () => {
-    await browser?.close();
-    await built?.close();
-  });
-
   afterEach(async () => {
-    for (const context of browser.contexts()) await context.close();
+    for (const context of visit.browser.contexts()) await context.close();
     expect(complaints.splice(0)).toEqual([]);
   });
 
   async function open(path: string, options: BrowserContextOptions = {}): Promise<Page> {
-    const page = await (await browser.newContext(options)).newPage();
+    const page = await (await visit.browser.newContext(options)).newPage();
     noteComplaints(page, complaints);
-    await page.goto(new URL(path, built.url).href);
+    await page.goto(new URL(path, visit.url).href);
     return page;
   }
 

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { configText } from "../../../../apps/cli/src/machine/config-text.js";
 import { freePort, runNode, tempFolder, whenOver } from "../../../kit/index.js";
-import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { connectTo } from "../../../kit/sidecars/resp-connection.js";
 import { BUILT, SidecarProcess } from "../../../kit/sidecars/sidecars.js";
-import { hasChromium, launchChromium } from "./chromium.js";
+import { hasChromium, startChromium } from "./chromium.js";
 
 const SOON = { timeout: 60_000 };
 const KEYS = {
@@ -45,12 +45,9 @@ test.skipIf(!hasChromium)(
   async () => {
     const a = await startMachine("a-machine-with-a-long-name.shop.example.com-3f2a", []);
     const [, c] = await Promise.all(["b", "c"].map((node) => startMachine(node, [a.mesh])));
-    const redis = await RespConnection.open({ port: a.redisPort });
-    whenOver(() => redis.close());
-    await redis.call("AUTH", KEYS["redis-password"]);
+    const redis = await connectTo({ port: a.redisPort }, KEYS["redis-password"]);
     await redis.call("SET", "ada", "coffee");
-    const browser = await launchChromium();
-    whenOver(() => browser.close());
+    const browser = await startChromium();
     const page = await browser.newPage({ viewport: { width: 1_024, height: 600 } });
     const textOf = (selector: string) =>
       expect.poll(() => page.locator(selector).innerText(), SOON);

@@ -2,10 +2,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { freePort, runNode, TcpLink, whenOver } from "../../../kit/index.js";
-import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { closedLater, freePort, runNode, stoppedLater, TcpLink } from "../../../kit/index.js";
+import { connectTo } from "../../../kit/sidecars/resp-connection.js";
 import { BUILT, type Sidecar, startSidecar } from "../../../kit/sidecars/sidecars.js";
-import { hasChromium, launchChromium } from "./chromium.js";
+import { hasChromium, startChromium } from "./chromium.js";
 
 const SOON = { timeout: 40_000 };
 const TOKEN = "a+token+as+base64/writes+it=";
@@ -18,25 +18,21 @@ async function startSite(isDirect: boolean, { tokenOfC = TOKEN, count = SESSIONS
   const links: TcpLink[] = [];
   for (const node of ["a", "b", "c"]) {
     const port = await freePort();
-    const link = await TcpLink.open(port);
-    whenOver(() => link.close());
+    const link = closedLater(await TcpLink.open(port));
     const token = node === "c" ? tokenOfC : TOKEN;
     const admin = { port, token, ...(isDirect && { url: `http://127.0.0.1:${link.port}` }) };
     const seeds = sidecars.map(({ mesh }) => mesh);
     const config = { node, secret: "5f1c".repeat(16), listen: { port: 0 }, seeds, admin };
-    const sidecar = await startSidecar(config, BUILT);
-    whenOver(() => sidecar.stop());
+    const sidecar = stoppedLater(await startSidecar(config, BUILT));
     sidecars.push(sidecar);
     links.push(link);
   }
-  const redis = await RespConnection.open(sidecars[0]!.address);
-  whenOver(() => redis.close());
+  const redis = await connectTo(sidecars[0]!.address);
   for (let first = 0; first < count; first += 500) {
     const pairs = Array.from({ length: 500 }, (_, at) => [`session:${first + at}`, "tea"]);
     await redis.call("MSET", ...pairs.flat());
   }
-  const browser = await launchChromium();
-  whenOver(() => browser.close());
+  const browser = await startChromium();
   const page = await browser.newPage({ viewport: { width: 390, height: 844 } });
   await page.goto(`http://127.0.0.1:${links[0]!.port}/visualizer/?details#token=${TOKEN}`);
   await textOf(page, ".member-table").toMatch(new RegExp(`(\\b${count}\\b[^]*){3}`));

@@ -1,8 +1,8 @@
-/** Members, alarms and the search of the live page, which also watches a node of the previous release. */
+/** Members, alarms and the search of the live page, which also watches a node of the previous previous. */
 import type { Mesh } from "session-mesh";
 import { createAdmin } from "session-mesh/admin";
 import { expect, test } from "vitest";
-import { buildRelease, PREVIOUS } from "../../compat/versions/build-release.js";
+import { buildPrevious } from "../../compat/versions/build-previous.js";
 import { startNode, whenOver } from "../../../kit/index.js";
 import { hasChromium } from "./chromium.js";
 import { startVisit } from "./visit.js";
@@ -11,24 +11,24 @@ const SOON = { timeout: 30_000 };
 const token = "the-token-of-every-admin-in-this-test";
 const common = { secret: "a secret that all share", log: () => {} };
 
-// Needs Chromium, and the release in the repository's history.
-const release = hasChromium ? await buildRelease(PREVIOUS) : undefined;
+// Needs Chromium, and the previous version in the repository's history.
+const previous = hasChromium ? await buildPrevious() : undefined;
 
-test.skipIf(!release)("the live page shows old and new nodes", { timeout: 120_000 }, async () => {
+test.skipIf(!previous)("the live page shows old and new nodes", { timeout: 120_000 }, async () => {
   const { browser, url } = await startVisit();
   const serve = (mesh: Mesh, create: typeof createAdmin): Promise<string> => {
     const admin = create(mesh, { token, origins: [new URL(url).origin] });
     whenOver(() => Promise.all([admin.close(), mesh.close({ drain: false })]));
     return admin.listen({ port: 0 });
   };
-  const old = await release!.createMesh({ ...common, node: "old" });
+  const old = await previous!.createMesh({ ...common, node: "old" });
   const mesh = await startNode({
     ...common,
     node: "new",
     userAttribute: "user",
     limits: { sessionsMax: 10 },
   });
-  const admins = [await serve(mesh, createAdmin), await serve(old, release!.createAdmin)];
+  const admins = [await serve(mesh, createAdmin), await serve(old, previous!.createAdmin)];
   const page = await browser.newPage();
   const textOf = (selector: string) => expect.poll(() => page.locator(selector).innerText(), SOON);
   await page.goto(`${url}#live=${admins[1]}&token=${token}`);

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
 import { freePort, runNode, tempFolder, whenOver } from "../../../kit/index.js";
-import { RespConnection } from "../../../kit/sidecars/resp-connection.js";
+import { connectTo } from "../../../kit/sidecars/resp-connection.js";
 import { BUILT, SidecarProcess } from "../../../kit/sidecars/sidecars.js";
-import { hasChromium, launchChromium } from "./chromium.js";
+import { hasChromium, startChromium } from "./chromium.js";
 
 const SOON = { timeout: 40_000 };
 const TOKEN = "the-token-of-every-admin-in-this-test";
@@ -50,8 +50,7 @@ async function startSite(memory: Memory) {
     return command.stdout;
   };
   const sidecars = await Promise.all([0, 1, 2].map(start));
-  const browser = await launchChromium();
-  whenOver(() => browser.close());
+  const browser = await startChromium();
   const page = await browser.newPage();
   const url = `http://127.0.0.1:${admin}/visualizer/?details#token=${TOKEN}`;
   await page.goto(url);
@@ -95,8 +94,7 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 180_000 }, () => {
 
   test("counts no deleted key as a session, like the table of nodes", async () => {
     const { page, redis } = await startSite("nothing");
-    const connection = await RespConnection.open({ port: redis });
-    whenOver(() => connection.close());
+    const connection = await connectTo({ port: redis });
     await connection.call("MSET", "ada", "coffee", "bob", "tea", "eve", "figs");
     await textOf(page, ".matrix > header p").toBe("3 sessions, equal on all nodes");
     await connection.call("DEL", "eve");
@@ -107,8 +105,7 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 180_000 }, () => {
 
   test("shows a session again when a search without a result is emptied", async () => {
     const { page, redis } = await startSite("nothing");
-    const connection = await RespConnection.open({ port: redis });
-    whenOver(() => connection.close());
+    const connection = await connectTo({ port: redis });
     await connection.call("SET", "ada", "coffee");
     await page.getByRole("searchbox").fill("an-invented-cookie-0123456789");
     await page.getByRole("button", { name: "Find session" }).click();
@@ -126,8 +123,7 @@ describe.skipIf(!hasChromium)("the live page", { timeout: 180_000 }, () => {
 
   test("shows a session on all nodes, returns from a pause, and knows nothing without its token", async () => {
     const { page, url, redis } = await startSite("nothing");
-    const connection = await RespConnection.open({ port: redis });
-    whenOver(() => connection.close());
+    const connection = await connectTo({ port: redis });
     await connection.call("SET", "ada", "coffee");
     await textOf(page, ".matrix > header").toContain("1 session");
     expect(await page.locator(".copies thead th").allInnerTexts()).toEqual(NAMES);

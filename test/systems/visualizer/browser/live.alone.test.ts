@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
 import { Program, whenOver } from "../../../kit/index.js";
-import { hasChromium, launchChromium } from "./chromium.js";
+import { hasChromium, startChromium } from "./chromium.js";
 
 const DEMO = fileURLToPath(new URL("../../../../apps/demo/dist/main.js", import.meta.url));
 
@@ -16,8 +16,7 @@ const START_MS = 120_000;
 async function startDemo() {
   const demo = new Program(process.execPath, [DEMO, "--play", "--headless", "--users", "10"]);
   whenOver(() => demo.child.kill("SIGTERM"));
-  const browser = await launchChromium();
-  whenOver(() => browser.close());
+  const browser = await startChromium();
   await demo.untilPrinted(/you are in control/, START_MS);
   const address = await demo.untilPrinted(/watch them: (\S+)/);
   const key = new URLSearchParams(new URL(address).hash).get("key");
@@ -59,8 +58,7 @@ function timelineOf(page: Page): () => Promise<string[]> {
 
 describe.skipIf(!hasChromium)("the live page", { timeout: 300_000 }, () => {
   test("tells the demo's steps, and keeps its verdict after the command has ended", async () => {
-    const browser = await launchChromium();
-    whenOver(() => browser.close());
+    const browser = await startChromium();
     const page = await browser.newPage();
     const demo = new Program(process.execPath, [DEMO, "--users", "4", "--seconds", "1"]);
     whenOver(() => demo.child.kill("SIGTERM"));

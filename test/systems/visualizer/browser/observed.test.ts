@@ -1,12 +1,11 @@
 /** The live page on nodes that a browser cannot reach: over WebRTC, with one that it can as signaller. */
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import wrtc from "@roamhq/wrtc";
 import type { MeshOptions } from "session-mesh";
 import { createObservers } from "session-mesh/observers";
 import { webRtc } from "session-mesh/webrtc";
 import { describe, expect, test } from "vitest";
-import { listenOnLoopback, startNode, whenOver } from "../../../kit/index.js";
+import { closedLater, listen, startNode } from "../../../kit/index.js";
 import { retryIfBusy } from "../../../kit/runner/retry.js";
 import { hasChromium } from "./chromium.js";
 import { startVisit } from "./visit.js";
@@ -23,23 +22,19 @@ describe.skipIf(!hasChromium)("the live page", OPTIONS, () => {
         secret: "a secret that all share",
         ...options,
       });
-      const observers = await createObservers(mesh, { tokens: [TOKEN], wrtc });
-      whenOver(() => observers.close());
+      const observers = closedLater(await createObservers(mesh, { tokens: [TOKEN], wrtc }));
       return { mesh, observers };
     };
     const hub = await start({ node: "hub" });
     const seeds = [hub.mesh.address];
     const hidden = await start({ node: "hidden", seeds, webRtc: webRtc({ wrtc }) });
-    const server = createServer(hub.observers.handler);
-    await listenOnLoopback(server);
-    whenOver(() => server.close());
+    const via = `${await listen(createServer(hub.observers.handler))}/`;
 
     const { browser, url } = await startVisit();
     const page = await browser.newPage({ viewport: { width: 1_280, height: 900 } });
     page.setDefaultTimeout(TIMEOUT_MS / 4);
     const faults: string[] = [];
     page.on("pageerror", (error) => faults.push(String(error)));
-    const via = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
     await page.goto(new URL(`#observe=${via}&node=hidden&token=${TOKEN}`, url).href);
     await page.getByText("All 2 nodes run").waitFor();
     await page.getByLabel("Details").check();

@@ -5,9 +5,9 @@ import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
 import { startAdmin } from "../../../kit/nodes/admin-reader.js";
 import { enterRoom } from "../../../kit/transports/room-visitor.js";
-import { startNode, whenOver } from "../../../kit/index.js";
+import { startNode } from "../../../kit/index.js";
 import { retryIfBusy } from "../../../kit/runner/retry.js";
-import { hasChromium, launchChromium } from "./chromium.js";
+import { hasChromium, startChromium } from "./chromium.js";
 import { DRAWN_SELDOM } from "./room-tab.js";
 import { startVisit } from "./visit.js";
 
@@ -81,8 +81,7 @@ describe.skipIf(!hasChromium)("a room of several browsers", OPTIONS, () => {
   test("a second browser joins by the address that `#via` shows on a node's own page", async () => {
     const { origin } = await startAdmin(await startNode(), { rooms: true, visualizer: PAGE });
     const open = async (address: string): Promise<Page> => {
-      const browser = await launchChromium();
-      whenOver(() => browser.close());
+      const browser = await startChromium();
       const page = await browser.newPage();
       await page.addInitScript({ content: DRAWN_SELDOM });
       page.setDefaultTimeout(TIMEOUT_MS / 3);

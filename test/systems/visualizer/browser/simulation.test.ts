@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { runSeed } from "@session-mesh/sim";
 import { expect, test } from "vitest";
-import { hasChromium, launchChromium } from "./chromium.js";
+import { hasChromium, startChromium } from "./chromium.js";
 import { bundleSimulation } from "../../../simulation/bundle.js";
 
 /** Half a minute's worth, here and there. */
@@ -23,20 +23,15 @@ interface Outcome {
 /** Runs seeds in a page that knows nothing but the bundle. */
 async function inBrowser(seeds: readonly number[]): Promise<Outcome[]> {
   using bundle = await bundleSimulation({ isForBrowser: true });
-  const browser = await launchChromium();
-  try {
-    const page = await browser.newPage();
-    await page.addScriptTag({ content: readFileSync(bundle.path, "utf8") });
-    return await page.evaluate((all) => {
-      const { simulation } = globalThis as unknown as { simulation: { runSeed: typeof runSeed } };
-      return all.map((seed) => {
-        const { hash, failure } = simulation.runSeed(seed);
-        return { seed, hash, failure: failure?.detail };
-      });
-    }, seeds);
-  } finally {
-    await browser.close();
-  }
+  const page = await (await startChromium()).newPage();
+  await page.addScriptTag({ content: readFileSync(bundle.path, "utf8") });
+  return page.evaluate((all) => {
+    const { simulation } = globalThis as unknown as { simulation: { runSeed: typeof runSeed } };
+    return all.map((seed) => {
+      const { hash, failure } = simulation.runSeed(seed);
+      return { seed, hash, failure: failure?.detail };
+    });
+  }, seeds);
 }
 
 test.skipIf(!hasChromium)(

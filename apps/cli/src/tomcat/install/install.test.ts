@@ -1,17 +1,10 @@
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { zipSync } from "fflate";
 import { VERSION } from "session-mesh/internal";
-import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, beforeEach, describe, expect, test, vi } from "vitest";
+import { tempFolder, writeFiles } from "../../../../../test/kit/index.js";
 import { TOMCAT_KEY_FILE, USERS_FOLDER } from "../../host/layout.js";
 import { grant } from "../grant.js";
 import { managerLine, managersOf, withManager, withoutManager } from "../local/context-xml.js";
@@ -62,12 +55,8 @@ afterAll(() => rmSync(dirname(TOMCAT_KEY_FILE), { recursive: true }));
 const LINE = managerLine({ allow: "*" });
 
 function tomcatWith(files: Record<string, string | Uint8Array>): string {
-  const base = mkdtempSync(join(tmpdir(), "session-mesh-tomcat-"));
-  onTestFinished(() => rmSync(base, { recursive: true }));
-  for (const [path, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(base, path)), { recursive: true });
-    writeFileSync(join(base, path), content);
-  }
+  const base = tempFolder();
+  writeFiles(base, files);
   return base;
 }
 
@@ -318,7 +307,6 @@ describe.skipIf(process.platform !== "linux" || process.getuid?.() !== 0)("tomca
       "conf/context.xml": `<Context>${context}</Context>`,
     });
     const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
-    onTestFinished(() => write.mockRestore());
     await installTomcat(base, {});
     const [manager] = managersOf(readFileSync(join(base, "conf/context.xml"), "utf8"), "file");
     return { sealed: manager?.attributes["sealed"], output: write.mock.calls.join("") };
@@ -340,7 +328,6 @@ describe.skipIf(process.platform !== "linux" || process.getuid?.() !== 0)("tomca
     });
     const read = (name: string): string => readFileSync(join(base, "conf", name), "utf8");
     const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
-    onTestFinished(() => write.mockRestore());
     await installTomcat(base, {});
     expect(write.mock.calls.join("").match(/\d+ (now has|stays open)/g)).toEqual([
       "8080 now has",
@@ -368,7 +355,6 @@ describe.skipIf(process.platform !== "linux" || process.getuid?.() !== 0)("tomca
       "conf/web.xml": '<web-app version="6.0">',
     });
     const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
-    onTestFinished(() => write.mockRestore());
     await installTomcat(base, {});
     await uninstallTomcat(base, {});
     expect(existsSync(join(base, "lib/session-mesh-tomcat10.jar"))).toBe(true);
@@ -378,8 +364,7 @@ describe.skipIf(process.platform !== "linux" || process.getuid?.() !== 0)("tomca
   const SIGN_ON = "org.apache.catalina.authenticator.SingleSignOn";
 
   function quietTomcat(inHost: string, files: Record<string, string> = {}, port = 8080): string {
-    const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
-    onTestFinished(() => write.mockRestore());
+    vi.spyOn(process.stdout, "write").mockReturnValue(true);
     return tomcatWith({
       "conf/server.xml": `<Server><Service><Connector port="${port}"/><Engine defaultHost="h">
         <Host name="h">${inHost}</Host></Engine></Service></Server>`,
@@ -468,7 +453,6 @@ describe.skipIf(process.platform !== "linux" || process.getuid?.() !== 0)("tomca
       "conf/web.xml": '<web-app version="6.0">',
     });
     const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
-    onTestFinished(() => write.mockRestore());
     const copies = [join(base, "conf/session-mesh-key"), join(USERS_FOLDER, "root/key")];
     const handOut = async (): Promise<string[]> => {
       write.mockClear();

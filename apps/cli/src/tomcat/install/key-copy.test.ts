@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { tempFolder } from "../../../../../test/kit/cleanup.js";
 import { keysIn } from "../../machine/tomcat-keys.js";
 import { digestOfLines, mayOverwrite } from "./key-copy.js";
 
@@ -34,8 +34,7 @@ test.each<{ source: string; copy: string; agreed?: string; former?: string; is: 
 });
 
 test("keys are read as the Manager reads them", () => {
-  const folder = mkdtempSync(join(tmpdir(), "keys-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = tempFolder();
   const [file, key] = [join(folder, "key"), "k".repeat(16)];
   for (const encoding of ["utf8", "utf16le"] as const) {
     writeFileSync(file, `\ufeff# new\r\n\r\n ${key} \r\n`, encoding);

@@ -1,4 +1,4 @@
-import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import { keepingSessions } from "./keep-sessions.js";
 
 const SHOP = {
@@ -54,7 +54,6 @@ vi.mock("./keeper.js", async (original) => ({
 /** What the command prints, and then its error. */
 async function install(flags = {}, beforeStop = async () => {}): Promise<string> {
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
-  onTestFinished(() => write.mockRestore());
   write.mockClear();
   const { signal } = new AbortController();
   const { hasSignOn } = site;

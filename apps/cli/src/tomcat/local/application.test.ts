@@ -1,9 +1,10 @@
-import { mkdtempSync, realpathSync, rmSync } from "node:fs";
-import { tmpdir, userInfo } from "node:os";
+import { realpathSync } from "node:fs";
+import { userInfo } from "node:os";
 import { join } from "node:path";
 import { zipSync } from "fflate";
 import { VERSION } from "session-mesh/internal";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
+import { tempFolder } from "../../../../../test/kit/cleanup.js";
 import { zipIn } from "./archive.js";
 import { reviewTomcat } from "../install/review.js";
 import { compiledPagesOf, defaultName, findApplication, isChosenByRoot } from "./application.js";
@@ -24,8 +25,7 @@ const INCLUDING =
   '<!DOCTYPE Server [<!ENTITY all SYSTEM "all.xml">]><Server><!-- &no; -->&all;</Server>';
 
 function tomcatWith(files: Record<string, string>, facts: object[] = []): RunningTomcat {
-  const base = realpathSync(mkdtempSync(join(tmpdir(), "application-")));
-  onTestFinished(() => rmSync(base, { recursive: true }));
+  const base = realpathSync(tempFolder());
   for (const [name, text] of Object.entries({ "conf/server.xml": SERVER, ...files }))
     write(join(base, name), text);
   return { base, properties: {}, launch: { env: {} }, facts } as unknown as RunningTomcat;

@@ -1,8 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { zipSync } from "fflate";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { tempFolder, writeFiles } from "../../../../../test/kit/index.js";
 import { ownFilesOf } from "./own-files.js";
 
 const PATHS = [
@@ -16,15 +16,11 @@ const PATHS = [
 
 /** Returns the application as a directory and as a WAR. */
 function applicationWith(descriptor: string): string[] {
-  const folder = mkdtempSync(join(tmpdir(), "own-files-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = tempFolder();
   const entries = Object.fromEntries(
     [...PATHS, "WEB-INF/web.xml"].map((path) => [path, Buffer.from(descriptor)]),
   );
-  for (const [path, bytes] of Object.entries(entries)) {
-    mkdirSync(dirname(join(folder, "ROOT", path)), { recursive: true });
-    writeFileSync(join(folder, "ROOT", path), bytes);
-  }
+  writeFiles(join(folder, "ROOT"), entries);
   symlinkSync(folder, join(folder, "ROOT/loop"));
   writeFileSync(join(folder, "ROOT.war"), zipSync(entries));
   return [join(folder, "ROOT"), join(folder, "ROOT.war")];

@@ -1,15 +1,14 @@
-import { fstatSync, fsyncSync, mkdtempSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { fstatSync, fsyncSync, mkdtempSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
+import { tempFolder } from "../../../../../test/kit/cleanup.js";
 import { write } from "./model-tomcat.suite.js";
 import { ExtraFiles } from "./extra-files.js";
 
 vi.mock("node:fs", async (original) => ({ ...(await original<object>()), fsyncSync: vi.fn() }));
 
 test("a save flushes each copied file and the folders that lead to it, or throws", () => {
-  const base = mkdtempSync(join(tmpdir(), "extra-files-"));
-  onTestFinished(() => rmSync(base, { recursive: true }));
+  const base = tempFolder();
   const flushed: number[] = [];
   vi.mocked(fsyncSync).mockImplementation((file) => void flushed.push(fstatSync(file).ino));
   const backup = mkdtempSync(join(base, "copy-"));

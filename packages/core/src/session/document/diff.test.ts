@@ -1,14 +1,12 @@
 /** Which values a session accepts, and which changes it detects. */
 import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../../ids.js";
+import type { Live } from "../model/table.suite.js";
 import { declareCounter, diff, type Operation, resetCounter } from "./diff.js";
 import { SessionDocument } from "./document.js";
 import { atomic, UnsupportedValueError } from "./values.js";
 
 const LIMITS = { bytesMax: 10_000 };
-
-// oxlint-disable-next-line no-explicit-any -- reason: examples change sessions as applications do
-type Live = Record<string, any>;
 
 class Session {
   document: SessionDocument = SessionDocument.create();

@@ -6,6 +6,7 @@
 import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../../ids.js";
 import type { VersionVector } from "../../messages.js";
+import type { Live } from "../model/table.suite.js";
 import { declareCounter, diff, resetCounter } from "./diff.js";
 import type { Merge } from "./merge-reports.js";
 import { SessionDocument } from "./document.js";
@@ -15,9 +16,6 @@ import type { Snapshot } from "./view.js";
 import * as Y from "yjs";
 
 const LIMITS = { bytesMax: 100_000 };
-
-// oxlint-disable-next-line no-explicit-any -- reason: examples change sessions as applications do
-type Live = Record<string, any>;
 
 /** Two nodes, of which the second's clock is later. */
 class Node {

@@ -1,12 +1,10 @@
 /** What a write may add to a session, and how early a far larger value is refused. */
 import { describe, expect, test } from "vitest";
 import type { Hlc, WriterId } from "../../ids.js";
+import type { Live } from "../model/table.suite.js";
 import { diff } from "./diff.js";
 import { SessionDocument } from "./document.js";
 import { atomic, type DiffLimits } from "./values.js";
-
-// oxlint-disable-next-line no-explicit-any -- reason: examples change sessions as applications do
-type Live = Record<string, any>;
 
 const UNLIMITED = { bytesMax: 1e9 };
 const numbers = (length: number): number[] => Array.from({ length }, (_, n) => n);

@@ -20,6 +20,9 @@ import type { SessionTable } from "../table/table.js";
 
 export { sessionId, START_MS };
 
+// oxlint-disable-next-line no-explicit-any -- reason: examples change sessions as applications do
+export type Live = Record<string, any>;
+
 const BYTES_MAX = { bytesMax: 10_000_000 };
 
 /** One node's sessions. */

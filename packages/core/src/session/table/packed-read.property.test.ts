@@ -8,13 +8,11 @@ import { declareCounter, diff, differenceOf } from "../document/diff.js";
 import { rangesSlotId, slotIdOf, SlotRanges } from "../document/keys.js";
 import { Mesh, stepsArbitrary } from "../model/mesh.suite.js";
 import { type ActionName, ACTIONS } from "../model/requests.suite.js";
+import type { Live } from "../model/table.suite.js";
 import { PackedBase, PackedRead } from "./packed-read.js";
 import { SessionDocument } from "../document/document.js";
 import { atomic, rangesPayload } from "../document/values.js";
 import type { Snapshot } from "../document/view.js";
-
-// oxlint-disable-next-line no-explicit-any -- reason: changes sessions as applications do
-type Live = Record<string, any>;
 
 const LIMITS = { bytesMax: 1e6, rules: { groups: [], isExempt: () => false } };
 

@@ -1,10 +1,9 @@
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { drawLabels } from "./message-labels.js";
 
 /** The labels on a link whose node `a` sent a change at 1 s. */
 function labelsAt(nowMs: number, nodes: { a?: object; b?: object }): string[] {
   vi.stubGlobal("Path2D", Object);
-  onTestFinished(() => void vi.unstubAllGlobals());
   const drawn: string[] = [];
   const known = {
     measureText: () => ({ width: 40 }),

@@ -1,4 +1,4 @@
-/** Runs all suites on one release of Tomcat. */
+/** Runs all suites on one version of Tomcat. */
 import { describe } from "vitest";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { sharedSetup } from "../../kit/runner/shared-setup.js";
@@ -9,19 +9,19 @@ import { failures } from "./failures.suite.js";
 import { oldId } from "./old-id.suite.js";
 import { responses } from "./responses.suite.js";
 import { sessions } from "./sessions.suite.js";
-import { missingFor, type Release } from "../../kit/sites/tomcats.js";
+import { missingFor, type TomcatVersion } from "../../kit/sites/tomcats.js";
 
 const START_DEADLINE_MS = 600_000;
 
-export function describeTomcat(release: Release): void {
-  const missing = missingFor(release);
-  if (missing !== undefined) process.stderr.write(`Tomcat ${release} is left out: ${missing}\n`);
+export function describeTomcat(version: TomcatVersion): void {
+  const missing = missingFor(version);
+  if (missing !== undefined) process.stderr.write(`Tomcat ${version} is left out: ${missing}\n`);
 
-  describe.skipIf(missing !== undefined)(`Tomcat ${release}`, { timeout: 60_000 }, () => {
+  describe.skipIf(missing !== undefined)(`Tomcat ${version}`, { timeout: 60_000 }, () => {
     let cluster: Cluster;
     sharedSetup({
       start: async () => {
-        cluster = await startTomcats(release);
+        cluster = await startTomcats(version);
       },
       stop: () => cluster.stop(),
       timeoutMs: START_DEADLINE_MS,
@@ -31,9 +31,9 @@ export function describeTomcat(release: Release): void {
     responses(started);
     sessions(started);
     attributes(started);
-    if (release === "11") accessor(started);
-    if (release === "11" || IS_EXHAUSTIVE) oldId(started);
-    // These start a Tomcat each, so only `.ci/run tomcat` repeats them on the other releases.
-    if (release === "10" || IS_EXHAUSTIVE) failures(started);
+    if (version === "11") accessor(started);
+    if (version === "11" || IS_EXHAUSTIVE) oldId(started);
+    // These start a Tomcat each, so only `.ci/run tomcat` repeats them on the other versions.
+    if (version === "10" || IS_EXHAUSTIVE) failures(started);
   });
 }
