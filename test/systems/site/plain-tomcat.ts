@@ -64,7 +64,7 @@ export class PlainTomcat {
       shutdownPort: setup.unit ? 8005 : -1,
       connectors: connectorXml(8080),
       engine: EAGER,
-      inEngine: `${inEngine}<Realm className="org.apache.catalina.realm.MemoryRealm"/>`,
+      inEngine: `${inEngine}\n<Realm className="org.apache.catalina.realm.MemoryRealm"/>`,
       host,
       files: {
         "conf/context.xml": "<Context/>",

@@ -39,7 +39,7 @@ async function expectAccepted(nextValue: (count: number) => string | Promise<str
   );
   const statusWith = async (value: string): Promise<number> => {
     const headers = { cookie: `sid=${encodeURIComponent(value)}` };
-    return (await fetch(`${url}/conf`, { method: "HEAD", headers })).status;
+    return (await fetch(`${url}/httpd.conf`, { method: "HEAD", headers })).status;
   };
   // Some of these are too rare to occur among the random cookies.
   for (const sql of ["ab--cd-ef", "ab-0x12f", "8oRR-jLZt", "12NoT_-jLZt"])
