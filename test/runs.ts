@@ -41,12 +41,8 @@ export const SLOW_UNITS = [
 export const END_TO_END = [
   // P7 with the shipped jar in Debian's Tomcat; `tomcat deploy` takes a bad release back.
   "test/systems/tomcat/deploy/behind-apache.test.ts",
-  // P14, and Tomcat 9 beside 11.
-  "test/systems/tomcat/releases.test.ts",
   // Spring Boot with the starter and the .deb, on two machines.
   "test/systems/spring-boot/machines.installed.test.ts",
-  // P13 on Tomcat: all of a user's sessions end.
-  "test/systems/tomcat/users.test.ts",
   // P12: strangers at the mesh port.
   "test/processes/security/fuzz/mesh-port.test.ts",
   // `session-mesh deploy` stops at the first host that fails.

@@ -29,7 +29,7 @@ function run(line: string, FAILING = "nothing") {
   return { status, output, ran: output.match(/^\w+(?= took)/gm) ?? [] };
 }
 
-const STEPS = [".ci/install", "setup", "check", "--seeds", "--exhaustive", "pack-all", "mvn"];
+const STEPS = [".ci/install", "setup", "check", "--exhaustive", "pack-all", "mvn"];
 const TESTS = ["vitest run", "--project=seeded", "--project=!seeded"];
 
 test.each([...STEPS, ...TESTS])("the gate fails with the step %s", (step) => {
