@@ -42,11 +42,11 @@ export const OVERLAPS_MUTANTS: readonly Mutant[] = [
     tests: ["test/quick/session-mesh/merging/outdated.test.ts"],
   },
   {
-    name: "M18: a count undoes a logout on a node of the previous release",
+    name: "M18: a count undoes a logout that its node no longer remembers",
     file: CROSSINGS,
     find: "...countsOf(mine.writes, theirs), ",
     replace: "",
-    tests: ["test/systems/compat/versions/counts.test.ts"],
+    tests: ["test/quick/session-mesh/merging/outdated.test.ts"],
   },
   {
     name: "M17: a repair restores the user, but not the login that `ofUser` lists",

@@ -1,4 +1,4 @@
-/** P11, M18: a count beside a logout on a node of the previous version, which repairs no count. */
+/** P11, M18: a count beside a logout on a node of the previous version. */
 import { createServer } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import express from "express";
