@@ -119,7 +119,11 @@ describe.skipIf(whyNot)("the guide's site behind AJP", { timeout: 15 * MINUTES }
     );
     await untilPasses(one, "curl -fs localhost/shop/cart");
     // Plain Tomcat has no readiness route, so the front page answers the health check.
-    one.write("/etc/apache2/shop.conf", AJP_LINES[0]!.replace(/8009\/META\S+/, "8009/shop/"));
+    const toFrontPage = "ProxyPass /META-INF/session-mesh/ready ajp://127.0.0.1:8009/shop/";
+    one.write(
+      "/etc/apache2/shop.conf",
+      AJP_LINES[0]!.replace(/ProxyPassMatch \S+ \S+/, toFrontPage),
+    );
     await one.run("systemctl reload apache2");
     // With no server at all, each customer would get a 503 and start anew.
     await until("the balancer uses the plain Tomcat", async () => {
