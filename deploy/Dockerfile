@@ -1,7 +1,7 @@
 # The sidecar. In the root of the clone, after `npm run pack`:
-#   docker build -f deploy/Dockerfile -t registry.example.org/session-mesh:0.21.0 .
+#   docker build -f deploy/Dockerfile -t registry.example.org/session-mesh:0.22.0 .
 FROM debian:13-slim
-COPY session-mesh_0.21.0_*.deb /tmp/
+COPY session-mesh_0.22.0_*.deb /tmp/
 RUN apt-get update \
  && apt-get install -y --no-install-recommends /tmp/session-mesh_*.deb \
  && rm -rf /tmp/*.deb /var/lib/apt/lists/* \

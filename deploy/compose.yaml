@@ -40,7 +40,7 @@ x-machine: &machine
 
 x-sidecar: &sidecar
   <<: *locked
-  image: registry.example.org/session-mesh:0.21.0
+  image: registry.example.org/session-mesh:0.22.0
   secrets: [secret, id-key, redis-password]
   tmpfs: [/tmp]
   stop_grace_period: 35s

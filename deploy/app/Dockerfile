@@ -2,8 +2,8 @@
 #   docker build -f deploy/app/Dockerfile -t registry.example.org/app:1 .
 FROM node:24-slim
 WORKDIR /app
-COPY session-mesh-0.21.0.tgz ./
-RUN npm install express@5 lmdb@3 ./session-mesh-0.21.0.tgz
+COPY session-mesh-0.22.0.tgz ./
+RUN npm install express@5 lmdb@3 ./session-mesh-0.22.0.tgz
 COPY deploy/app/server.mjs ./
 ENV NODE_ENV=production
 USER 10001:10001

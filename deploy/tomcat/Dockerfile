@@ -1,6 +1,6 @@
 # Tomcat with the Manager. Put your application beside this file as ROOT.war, then:
 #   docker build -t registry.example.org/shop:1 deploy/tomcat
-FROM registry.example.org/session-mesh:0.21.0 AS sidecar
+FROM registry.example.org/session-mesh:0.22.0 AS sidecar
 RUN ["session-mesh", "tomcat-jar", "/tmp/jars"]
 
 FROM tomcat:10.1-jre21

@@ -20,7 +20,7 @@
     <!-- `npm run pack` writes this folder. -->
     <repository>
       <id>session-mesh</id>
-      <url>file://${project.basedir}/../../session-mesh-0.21.0-maven</url>
+      <url>file://${project.basedir}/../../session-mesh-0.22.0-maven</url>
     </repository>
   </repositories>
 
@@ -28,7 +28,7 @@
     <dependency>
       <groupId>example.sessionmesh</groupId>
       <artifactId>session-mesh-spring-boot-starter</artifactId>
-      <version>0.21.0</version>
+      <version>0.22.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -9,6 +9,6 @@ resources:
 # Set newName to the images in your registry.
 images:
   - name: registry.example.org/session-mesh
-    newTag: "0.21.0"
+    newTag: "0.22.0"
   - name: registry.example.org/boot-app
     newTag: "1"

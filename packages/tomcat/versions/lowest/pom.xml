@@ -5,7 +5,7 @@
   <parent>
     <groupId>example.sessionmesh</groupId>
     <artifactId>session-mesh-tomcat-versions</artifactId>
-    <version>0.21.0</version>
+    <version>0.22.0</version>
   </parent>
 
   <artifactId>session-mesh-tests-on-lowest</artifactId>
