@@ -259,4 +259,43 @@ describe("a host's web server", () => {
     }
     expect(await run()).toBe(both(6));
   });
+
+  test("that balances to a machine that is not in hosts does not answer for its Tomcat", async () => {
+    const { run, a } = openSite([`${CHECKED} node=a`], { wait: 2 });
+    a.hasWebServer = true;
+    world.web.set("a", `200 ${CHECKED} server=unlisted node=unlisted`);
+    expect(await run(() => void (a.tomcat = undefined))).toMatch(/stop: a does not serve after/);
+  });
+});
+
+describe.each([200, 503])("Spring Boot beside a connected Tomcat that answers %i", (status) => {
+  function openBootSite() {
+    const site = openSite([CHECKED, CHECKED], { app: "/", wait: 2 });
+    for (const host of [site.a, site.b]) {
+      const facts = `${CHECKED} node=${host.name}`;
+      Object.assign(host, { hasWebServer: true, tomcat: `${status} ${facts}` });
+      world.web.set(host.name, `200 ${facts} server=boot-${host.name}`);
+    }
+    return site;
+  }
+
+  function stopBoot(host: FakeHost): void {
+    host.hasWebServer = false;
+    world.web.delete(host.name);
+  }
+
+  test("is rolled", async () => {
+    expect(await openBootSite().run()).toBe(both(6));
+  });
+
+  test("must serve again before the next host", async () => {
+    const restart = ({ name }: FakeHost) => void world.web.set(name, "503 starting=1");
+    expect(await openBootSite().run(restart)).toMatch(/^lock, act a, stop: a does not serve/);
+  });
+
+  test("is not stopped on the last host that runs it", async () => {
+    const { run, b } = openBootSite();
+    stopBoot(b);
+    expect(await run()).toMatch(/^lock, stop: only a serves/);
+  });
 });

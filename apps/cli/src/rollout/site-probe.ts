@@ -1,7 +1,7 @@
 /**
  * Finds out whether each host serves. Tomcat's own answer decides, which comes over ssh. A web server
  * in front of it can only add that the host is down. It decides alone if Tomcat cannot be asked, as
- * with a forced command, a `page`, or only an AJP Connector.
+ * with a forced command, a `page`, or only an AJP Connector, and if it leads to another app server.
  */
 import type { Server, Situation } from "../tomcat/clearance/clearance.js";
 import { trafficOf } from "../tomcat/clearance/traffic.js";
@@ -22,8 +22,6 @@ interface WebServer {
   /** It has answered for this host's Tomcat. */
   leadsToTomcat?: boolean;
   hasWorked?: boolean;
-  /** It answers for a Tomcat that could not be found, or not be told from others, on the host. */
-  decides?: boolean;
 }
 
 /** One look at a host. */
@@ -44,6 +42,8 @@ export class SiteProbe {
   /** The id of each Tomcat that has answered by itself, and its host. */
   readonly #owners = new Map<string, string>();
   #hasRemoteUsers = false;
+  /** The site is not served by the Tomcats that were found, but for example by Spring Boot. */
+  #webDecides = false;
 
   constructor(hosts: readonly Host[], site: Site) {
     this.question = questionOf(site);
@@ -53,17 +53,30 @@ export class SiteProbe {
   }
 
   async ask(host: string): Promise<HostState> {
-    return this.#judge(await this.#look(host));
+    return (await this.#askEach([host]))[0]!;
   }
 
-  async askAll(): Promise<HostState[]> {
-    const looks = await Promise.all([...this.#probes.keys()].map((host) => this.#look(host)));
-    return looks.map((look) => this.#judge(look));
+  askAll(): Promise<HostState[]> {
+    return this.#askEach([...this.#probes.keys()]);
   }
 
   /** Undefined unless an earlier look has found it. */
   tomcatOn(host: string): HostTomcat | undefined {
     return this.#probes.get(host)!.tomcat;
+  }
+
+  async #askEach(hosts: readonly string[]): Promise<HostState[]> {
+    const looks = await Promise.all(hosts.map((host) => this.#look(host)));
+    if (this.#webDecides || !looks.some((look) => this.#showsOtherServer(look)))
+      return looks.map((look) => this.#judge(look));
+    this.#webDecides = true;
+    return this.#askEach(hosts);
+  }
+
+  /** A server with another sidecar runs on another machine, so a load balancer has led there. */
+  #showsOtherServer({ own, web }: Look): boolean {
+    if (!own || !web?.hasFacts || this.#owners.has(web.main.server ?? "")) return false;
+    return !own.all.node || !web.all.node || own.all.node === web.all.node;
   }
 
   async #look(host: string): Promise<Look> {
@@ -74,8 +87,8 @@ export class SiteProbe {
     if (own?.main.server) this.#owners.set(own.main.server, host);
     this.#hasRemoteUsers ||= own?.main.usersFrom === "remote";
     const isOpen = inside?.ports.includes(port) && !probe.tomcat?.ports.includes(port);
-    const mayMatter = (own?.verdict !== "down" || !probe.isSure) && !known.isBalancer;
-    const asksWeb = !own || known.decides || (isOpen && mayMatter && !known.isHidden);
+    const mayMatter = (own?.verdict !== "down" || !known.leadsToTomcat) && !known.isBalancer;
+    const asksWeb = !own || this.#webDecides || (isOpen && mayMatter && !known.isHidden);
     return {
       host,
       inside,
@@ -90,12 +103,10 @@ export class SiteProbe {
     const owner = this.#owners.get(web?.main.server ?? "");
     if (own && web) {
       known.isHidden ??= web.status === undefined;
-      known.isBalancer ||= owner !== undefined && owner !== host;
+      known.isBalancer ||= web.main.server !== undefined && owner !== host;
       known.leadsToTomcat ||= owner === host;
-      known.decides ||= web.hasFacts && owner === undefined && !this.#probes.get(host)!.isSure;
-      known.isBalancer ||= web.main.server !== undefined && owner === undefined && !known.decides;
     }
-    const state = own && !known.decides ? (this.#webFailure(look) ?? own) : web!;
+    const state = own && !this.#webDecides ? (this.#webFailure(look) ?? own) : web!;
     if (inside?.isProxyUp === false)
       return down(state, `${this.#site.proxy} does not run on ${host}`);
     // Without its Tomcat, a host's web server may answer anything, even for another host.

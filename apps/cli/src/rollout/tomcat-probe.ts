@@ -60,7 +60,6 @@ export class TomcatProbe {
   #misses = 0;
   #hasAnswered = false;
   #isRefused = false;
-  #hasHadFacts = false;
 
   constructor(host: Host, site: Site, question: Question) {
     [this.#host, this.#site, this.#question] = [host, site, question];
@@ -71,18 +70,12 @@ export class TomcatProbe {
     return this.#chosen ?? (this.#tomcats.length === 1 ? this.#tomcats[0] : undefined);
   }
 
-  /** Whether the host is known to have only one Tomcat, and that has answered at the readiness route. */
-  get isSure(): boolean {
-    return this.#hasHadFacts && this.#tomcats.length === 1;
-  }
-
   /** Undefined if the account runs no script, or the host is off. */
   async ask(): Promise<Inside | undefined> {
     const kind = this.#host.login?.kind ?? "foreign";
     if (this.#host.isForced || this.#isRefused || kind === "foreign") return undefined;
     if (!this.#chosen || this.#misses >= MISSES_MAX) await this.#search();
     const inside = this.#isRefused ? undefined : await this.#askAt(this.#chosen?.http[0]);
-    this.#hasHadFacts ||= inside?.answers?.[0].header !== undefined;
     this.#misses = inside?.answers?.[0].status === undefined ? this.#misses + 1 : 0;
     return inside;
   }
