@@ -122,6 +122,28 @@ class RollTest {
   }
 
   @Test
+  void slowMonitorBesideAFastBalancerStopsNoRoll() throws Exception {
+    // The notice is the default, and the site's long drain leaves no time to lengthen it.
+    Server server = site.start(manager -> manager.setNoticeMs(-1));
+    Patience.until(
+        "the monitor passes for a slow balancer",
+        () -> {
+          Thread.sleep(2_500);
+          new Browser().get(server.url(Server.READY), "User-Agent", "monitor");
+          return List.of("short").equals(values(server, "", "notice"));
+        });
+    Patience.until(
+        "the balancer is known",
+        () -> {
+          Thread.sleep(100);
+          server.check();
+          return values(server, "", "notice").isEmpty();
+        });
+    long intervalMs = Long.parseLong(values(server, "", "checkIntervalMs").get(0));
+    assertTrue(intervalMs > 2_000, "the monitor still counts for the waits");
+  }
+
+  @Test
   void rollHeaderListsAFailedApplicationUnlessAnotherOneIsRequested() throws Exception {
     Server good = site.start();
     good.add("/shop");

@@ -64,15 +64,23 @@ final class CheckIntervals {
    * too long fails no request.
    */
   long balancerMs(long nowMs) {
-    boolean hasHaproxy = current(nowMs, true).count() > 0;
-    return current(nowMs, hasHaproxy)
+    return possibleBalancers(nowMs)
         .filter(ms -> ms <= BALANCER_INTERVAL_MS_MAX)
         .max()
-        .orElse(current(nowMs, hasHaproxy).min().orElse(0));
+        .orElse(balancerMsMin(nowMs));
+  }
+
+  /** Returns the shortest interval that may be the load balancer's, or 0. */
+  long balancerMsMin(long nowMs) {
+    return possibleBalancers(nowMs).min().orElse(0);
   }
 
   long fastestMs(long nowMs) {
     return current(nowMs, false).min().orElse(0);
+  }
+
+  private LongStream possibleBalancers(long nowMs) {
+    return current(nowMs, current(nowMs, true).count() > 0);
   }
 
   private LongStream current(long nowMs, boolean isOnlyHaproxy) {
