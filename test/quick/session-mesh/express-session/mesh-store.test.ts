@@ -227,6 +227,19 @@ test("M8: declared counters add up; other attributes keep the later value", asyn
   await untilEverywhere(nodes, "one", { n: 5, stats: { hits: 6 }, views: 6 });
 });
 
+test("M8: a count back to 0 after a save keeps an increment that it has not seen", async () => {
+  const node = storeOn(await startNode(), { counters: ["running"] });
+  await store(node, "one", { running: 0 });
+  const [slow, quick] = [await load(node, "one"), await load(node, "one")];
+  for (const shown of [slow, quick]) {
+    shown.running = 1;
+    await save(shown);
+  }
+  quick.running = 0;
+  await save(quick);
+  expect((await load(node, "one")).running).toBe(1);
+});
+
 test("a cookie's attributes merge one by one, and a request that only read undoes none", async () => {
   const node = storeOn(await startNode());
   await node.store.set("one", {

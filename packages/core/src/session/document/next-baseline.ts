@@ -189,7 +189,8 @@ class NextBaseBuilder {
       return undefined;
     }
     if (now.shown !== "counter") return undefined;
-    return { ...now, counter: { ...now.counter, value: content.value }, memo: undefined };
+    const counter = { ...now.counter, value: content.value, hasUnseen: true } as const;
+    return { ...now, counter, memo: undefined };
   }
 
   #object(
