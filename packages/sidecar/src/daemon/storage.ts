@@ -22,5 +22,5 @@ export async function requireLmdb(): Promise<typeof import("session-mesh/lmdb")>
 
 /** Storage in `dataDir`. */
 export async function openStorage(dataDir: string): Promise<SessionStorage> {
-  return (await requireLmdb()).createLmdbStorage({ dataDir, unmaps: true });
+  return (await requireLmdb()).createLmdbStorage({ dataDir });
 }

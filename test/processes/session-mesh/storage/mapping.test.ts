@@ -1,4 +1,4 @@
-/** LMDB's mapping counts as resident memory, so the store is closed when it is not needed. */
+/** LMDB's mapping counts as resident memory, so the store is closed once, after the start. */
 import { existsSync, readFileSync, realpathSync, rmSync, truncateSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -19,11 +19,13 @@ function batchOf(count: number, byte: number) {
   return { puts, removals: [] };
 }
 
-/** Storage whose records a node has loaded. */
-async function loaded(unmaps = true) {
+/** Storage whose records a node has loaded. It is closed until the next transaction. */
+async function loaded() {
   const dataDir = tempFolder();
-  const open = closedLater(await createLmdbStorage({ dataDir, unmaps }).open());
+  const open = closedLater(await createLmdbStorage({ dataDir }).open());
+  await open.write(batchOf(1, 0));
   open.journal?.loaded();
+  await until("the store is unmapped", () => !isMapped(dataDir));
   return { dataDir, open };
 }
 
@@ -73,19 +75,8 @@ describe.runIf(process.platform === "linux")("the store", () => {
     expect(mesh.sessions.open(sessions[0]!.id).status).toBe("found");
   });
 
-  test("is unmapped after many records, and takes further writes and reads", async () => {
+  test("P10: stays open after that, because each opening can collide with doctor", async () => {
     const { dataDir, open } = await loaded();
-    for (const byte of [1, 2, 3]) {
-      await open.write(batchOf(200, byte));
-      expect(isMapped(dataDir)).toBe(true);
-      await open.write(batchOf(200, byte));
-      await until("the store is unmapped", () => !isMapped(dataDir));
-    }
-    expect(Array.from(open.records(), ({ bytes }) => bytes[0])).toEqual(Array(200).fill(3));
-  });
-
-  test("stays open in an app, where the garbage of reopening would outweigh the mapping", async () => {
-    const { dataDir, open } = await loaded(false);
     await open.write(batchOf(300, 1));
     await open.write({ puts: [], removals: [] });
     expect(isMapped(dataDir)).toBe(true);
@@ -93,8 +84,6 @@ describe.runIf(process.platform === "linux")("the store", () => {
 
   test("P10: takes writes again after it was opened while doctor was closing it", async () => {
     const { dataDir, open } = await loaded();
-    await open.write(batchOf(300, 1));
-    await until("the store is unmapped", () => !isMapped(dataDir));
     const lmdb = createRequire(import.meta.url).resolve("lmdb");
     const reader = runNode(["-e", CLOSING_READER, lmdb, storeIn(dataDir)]);
     await reader.untilPrinted(/closing/);
@@ -106,7 +95,7 @@ describe.runIf(process.platform === "linux")("the store", () => {
   });
 
   test("P10: keeps a write that was committed while doctor was opening it", async () => {
-    const { dataDir, open } = await loaded(false);
+    const { dataDir, open } = await loaded();
     await open.write(batchOf(3, 1));
     await runNode(["-e", OVERTAKEN_READER, storeIn(dataDir)]).untilPrinted(/opened/);
     await open.write(batchOf(1, 2));
@@ -129,8 +118,6 @@ describe.runIf(process.platform === "linux")("the store", () => {
     { fault: "emptied", cause: truncateSync },
   ])("P10: is not created anew if it is $fault while it is closed", async ({ cause }) => {
     const { dataDir, open } = await loaded();
-    await open.write(batchOf(300, 1));
-    await until("the store is unmapped", () => !isMapped(dataDir));
     const file = storeIn(dataDir);
     cause(file);
     await expect(open.write(batchOf(1, 2))).rejects.toThrow(/was deleted or unmounted; restart/);
