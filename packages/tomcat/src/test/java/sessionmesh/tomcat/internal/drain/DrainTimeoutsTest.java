@@ -2,6 +2,7 @@ package sessionmesh.tomcat.internal.drain;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,6 +26,15 @@ class DrainTimeoutsTest {
             .lengthenedFor(interval * 1_000, () -> stop * 1_000);
     assertEquals(notice * 1_000, timeouts.noticeMs);
     assertEquals(isShort, timeouts.isTooShortFor(interval * 1_000));
+  }
+
+  @Test
+  void withoutAUnitAContainersHealthCheckDoesNotLengthenTheStop() {
+    StopTimeout neverAsked = new StopTimeout();
+    DrainTimeouts timeouts =
+        new DrainTimeouts(7_000, false, 20_000, 0)
+            .lengthenedFor(30_000, () -> neverAsked.ms(Long.MAX_VALUE));
+    assertEquals(7_000, timeouts.noticeMs);
   }
 
   @ParameterizedTest
