@@ -17,7 +17,7 @@ import { type Deferred, error, OK, type Outcome, type Reply } from "../reply.js"
 import { inSlices, nextIteration, sliceEndMs } from "../../runtime/slices.js";
 import { binaryRequests, REQUEST_MAGIC } from "./binary.js";
 import type { Client } from "../../keyspace/keyspace.js";
-import { Input, NOTHING } from "./input.js";
+import { Input } from "./input.js";
 import { Item, msUntil, type Usage } from "./item.js";
 import {
   type Answer,
@@ -191,8 +191,6 @@ class MemcachedConnection {
   readonly #slots: Slot[] = [];
   #slotsBytes = 0;
   #isBlocked = false;
-  /** It is blocked only until the node has read its links. */
-  #awaitsLinks = false;
   #isClosing = false;
   #hasEnded = false;
   #isRunDue = false;
@@ -209,16 +207,12 @@ class MemcachedConnection {
       if (this.#isClosing) return;
       this.#input.push(chunk);
       const readingLinks = !this.#isBlocked && server.keyspace.mesh.records.readLinksAfterPause();
-      if (readingLinks) {
-        this.#awaitsLinks = true;
-        this.#blockUntil(readingLinks);
-      }
+      if (readingLinks) this.#blockUntil(readingLinks);
       this.#run();
       if (!this.#mayStart && !this.#isClosing) socket.pause();
     });
     socket.on("drain", () => this.#run());
     socket.on("end", () => this.end());
-    socket.on("error", () => this.#onReset());
   }
 
   get heldBytes(): number {
@@ -246,19 +240,18 @@ class MemcachedConnection {
     );
   }
 
-  /** A client that leaves with an unread reply resets the connection. Its last commands still run. */
-  #onReset(): void {
-    if (!this.#awaitsLinks) return;
-    this.#input.push((this.#socket.read() as Buffer | null) ?? NOTHING);
-    this.#isBlocked = false;
-    this.#startRequests();
-  }
-
   #run(): void {
     const socket = this.#socket;
     if (!socket.writable) return;
+    const endMs = sliceEndMs();
     socket.cork();
-    this.#startRequests();
+    for (this.#send(); this.#mayStart; this.#send()) {
+      const request = this.#prefetched.shift() ?? this.#requests.next().value;
+      if (!request) break;
+      this.unfinishedSince = undefined;
+      this.#start(request);
+      if (!this.#isBlocked && performance.now() >= endMs) this.#blockUntil(nextIteration());
+    }
     const needsInput = this.#mayStart;
     socket.uncork();
     if (needsInput) {
@@ -267,17 +260,6 @@ class MemcachedConnection {
     }
     const isDone = this.#isClosing || (this.#hasEnded && needsInput && socket.readableLength === 0);
     if (isDone && this.#slots.length === 0) socket.destroySoon();
-  }
-
-  #startRequests(): void {
-    const endMs = sliceEndMs();
-    for (this.#send(); this.#mayStart; this.#send()) {
-      const request = this.#prefetched.shift() ?? this.#requests.next().value;
-      if (!request) break;
-      this.unfinishedSince = undefined;
-      this.#start(request);
-      if (!this.#isBlocked && performance.now() >= endMs) this.#blockUntil(nextIteration());
-    }
   }
 
   #start(request: Request): void {
@@ -375,7 +357,7 @@ class MemcachedConnection {
     this.#isBlocked = true;
     done
       .then(() => {
-        this.#isBlocked = this.#awaitsLinks = false;
+        this.#isBlocked = false;
         this.#run();
       })
       .catch((failure: unknown) => {

@@ -96,8 +96,6 @@ export class Connection {
   #isAuthenticated = false;
   /** A command has not taken effect yet, so the next one must wait. */
   #isBlocked = false;
-  /** It is blocked only until the node has read its links. */
-  #awaitsLinks = false;
   /** The arguments of that command. For EXEC, they include those of its transaction. */
   #runningArgumentCount = 0;
   #isClosing = false;
@@ -125,7 +123,6 @@ export class Connection {
     socket.on("data", (chunk: Buffer) => this.#onData(chunk));
     socket.on("drain", () => this.#resume());
     socket.on("end", () => this.end());
-    socket.on("error", () => this.#onReset());
     socket.on("close", () => this.transaction?.end());
   }
 
@@ -219,21 +216,11 @@ export class Connection {
   #onData(chunk: Buffer): void {
     this.#decoder.push(chunk);
     const readingLinks = !this.#isBlocked && this.keyspace.mesh.records.readLinksAfterPause();
-    if (readingLinks) {
-      this.#awaitsLinks = true;
-      this.#blockUntil(readingLinks);
-    }
+    if (readingLinks) this.#blockUntil(readingLinks);
     if (this.#isBlocked && this.receivedBytes > READ_AHEAD_BYTES_MAX) this.#socket.pause();
     this.#run();
     // Node would go on to read 2 MB in this iteration, which can be 200,000 arguments.
     if (chunk.length >= READ_BYTES) this.#letOthersGo();
-  }
-
-  /** A client that leaves with an unread reply resets the connection. Its last commands still run. */
-  #onReset(): void {
-    if (!this.#awaitsLinks) return;
-    this.#isBlocked = false;
-    this.#run();
   }
 
   /** Starts every command that is complete and may start, and sends what is ready. */
@@ -273,7 +260,7 @@ export class Connection {
   }
 
   #unblock(): void {
-    this.#isBlocked = this.#awaitsLinks = false;
+    this.#isBlocked = false;
     this.#runningArgumentCount = 0;
     this.#resume();
   }
