@@ -299,3 +299,28 @@ describe.each([200, 503])("Spring Boot beside a connected Tomcat that answers %i
     expect(await run()).toMatch(/^lock, stop: only a serves/);
   });
 });
+
+describe("Spring Boot at a named port, beside a connected Tomcat", () => {
+  function openBootSite(hostCount: number) {
+    const facts = [..."ab"].slice(0, hostCount).map((name) => `${CHECKED} node=${name}`);
+    return openSite(facts, { app: "/", port: 80, wait: 2 });
+  }
+
+  test("must serve after a repair", async () => {
+    expect(await openBootSite(1).run()).toMatch(/^lock, act a, stop: a does not serve/);
+  });
+
+  test("is not rolled while it is down on all hosts", async () => {
+    expect(await openBootSite(2).run()).toMatch(/^lock, stop: no host serves/);
+  });
+
+  test("must serve again if it has its own sidecar", async () => {
+    const { run, a, b } = openBootSite(2);
+    for (const host of [a, b]) {
+      host.hasWebServer = true;
+      world.web.set(host.name, `200 ${CHECKED} node=own-${host.name} server=boot-${host.name}`);
+    }
+    const restart = ({ name }: FakeHost) => void world.web.set(name, "503 starting=1");
+    expect(await run(restart)).toMatch(/^lock, act a, stop: a does not serve/);
+  });
+});

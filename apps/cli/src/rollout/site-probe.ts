@@ -73,10 +73,16 @@ export class SiteProbe {
     return this.#askEach(hosts);
   }
 
-  /** A server with another sidecar runs on another machine, so a load balancer has led there. */
-  #showsOtherServer({ own, web }: Look): boolean {
-    if (!own || !web?.hasFacts || this.#owners.has(web.main.server ?? "")) return false;
-    return !own.all.node || !web.all.node || own.all.node === web.all.node;
+  #showsOtherServer({ host, inside, own, web }: Look): boolean {
+    if (!own) return false;
+    const { port } = this.#site;
+    const namesOtherPort = port !== undefined && !this.tomcatOn(host)!.ports.includes(port);
+    // The server at that port may be down since before this command.
+    if (namesOtherPort && !inside!.ports.includes(port))
+      return !this.#webServers.get(host)!.hasWorked;
+    if (!web?.hasFacts || this.#owners.has(web.main.server ?? "")) return false;
+    // Otherwise a server with another sidecar runs on another machine, behind a load balancer.
+    return namesOtherPort || !own.all.node || !web.all.node || own.all.node === web.all.node;
   }
 
   async #look(host: string): Promise<Look> {
