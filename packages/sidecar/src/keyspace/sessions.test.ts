@@ -246,6 +246,25 @@ describe("a missing session", () => {
     expect(await loading).toMatchObject({ status: "unknown", isStale: true });
   });
 
+  // The key ends a little before its metadata, by an amount that depends on the time of its last use.
+  test.each([1_010, 1_060, 1_110, 1_160])(
+    "P9: is unknown if it was used after %i ms, and ends here while a silent peer's write is awaited",
+    async (usedAfterMs) => {
+      const { cluster, clock, a, b } = await loggedIn(2, { sessionAcks: 0 });
+      await clock.advance(usedAfterMs);
+      await a.save({ cart: "jam" });
+      await clock.advance(250);
+      const { leftMs } = await b.load();
+      cluster.stall(a.mesh);
+      await clock.advance(1_000);
+      const saved = await a.save({ cart: "tea" });
+      await clock.advance(leftMs - 1_000 - 149);
+      const loading = b.load(bringing(saved));
+      await clock.advance(2 * DEADLINE_MS);
+      expect(await loading).toMatchObject({ status: "unknown", isStale: true });
+    },
+  );
+
   test("is absent at once for a caller that wants no peer to be asked", async () => {
     const { cluster, a, isWaiting } = await start(2);
     cluster.stall(a.mesh);

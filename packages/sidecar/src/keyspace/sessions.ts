@@ -180,7 +180,7 @@ export class ManagerSessions {
     let opened = this.#open(this.#reread(key), versionCookies);
     if (key.isLive && opened.mustAsk) {
       const { session } = key;
-      const reader = { ...this.#readerOf(key, versionCookies), bornAtMs };
+      const reader = { ...this.#readerOf(key, versionCookies), bornAtMs, isKey: true };
       opened = await this.#records.openFromPeers(session, reader);
       isConclusive = !opened.isUnknown;
       if (this.#reread(key).session !== session) opened = this.#open(key, versionCookies);

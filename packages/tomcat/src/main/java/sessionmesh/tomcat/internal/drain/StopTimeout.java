@@ -25,11 +25,8 @@ import org.apache.juli.logging.LogFactory;
 final class StopTimeout {
   private static final Log LOG = LogFactory.getLog(StopTimeout.class);
 
-  /** What the manual asks for. Without a unit, a container or a script may kill Tomcat then. */
-  private static final long USUAL_MS = 30_000;
-
-  /** systemd's default, for a unit about which systemd does not answer. */
-  private static final long UNIT_DEFAULT_MS = 90_000;
+  /** systemd's default. It also applies without a unit, and if systemd does not answer. */
+  private static final long DEFAULT_MS = 90_000;
 
   /** What shutdown.sh waits without an argument. */
   private static final long SCRIPT_SECONDS = 5;
@@ -45,8 +42,7 @@ final class StopTimeout {
   private static final List<String> TIME_UNITS = Arrays.asList("us", "ms", "s", "min");
   private static final double[] TIME_UNITS_MS = {0.001, 1, 1_000, 60_000};
 
-  private long knownMs = USUAL_MS;
-  private long answeredMs = UNIT_DEFAULT_MS;
+  private long knownMs = DEFAULT_MS;
   private Deadline askedAt = Deadline.afterMs(Integer.MIN_VALUE);
 
   /** Keeps its last answer if systemd gives none, as while the machine shuts down. */
@@ -55,10 +51,7 @@ final class StopTimeout {
     try {
       byte[] groups = Files.readAllBytes(Paths.get("/proc/self/cgroup"));
       Optional<String> unit = unitIn(new String(groups, StandardCharsets.UTF_8));
-      if (unit.isPresent()) {
-        answeredMs = msIn(show(unit.get())).orElse(answeredMs);
-        knownMs = answeredMs;
-      }
+      if (unit.isPresent()) knownMs = msIn(show(unit.get())).orElse(knownMs);
     } catch (IOException | SecurityException error) {
       LOG.debug("[session-mesh] the time to stop is not known", error);
     } catch (InterruptedException error) {
