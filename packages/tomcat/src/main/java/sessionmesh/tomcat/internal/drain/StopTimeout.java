@@ -25,7 +25,7 @@ import org.apache.juli.logging.LogFactory;
 final class StopTimeout {
   private static final Log LOG = LogFactory.getLog(StopTimeout.class);
 
-  /** systemd's default. It also applies without a unit, and if systemd does not answer. */
+  /** systemd's default, which applies until systemd has answered. */
   private static final long DEFAULT_MS = 90_000;
 
   /** What shutdown.sh waits without an argument. */
@@ -42,16 +42,20 @@ final class StopTimeout {
   private static final List<String> TIME_UNITS = Arrays.asList("us", "ms", "s", "min");
   private static final double[] TIME_UNITS_MS = {0.001, 1, 1_000, 60_000};
 
-  private long knownMs = DEFAULT_MS;
+  private long knownMs;
   private Deadline askedAt = Deadline.afterMs(Integer.MIN_VALUE);
 
-  /** Keeps its last answer if systemd gives none, as while the machine shuts down. */
+  /**
+   * Keeps its last answer if systemd gives none, as while the machine shuts down. Returns 0 without
+   * a unit, because a container or a script may then kill Tomcat at any time.
+   */
   synchronized long ms(long ageMsMax) {
     if (askedAt.elapsedMs() < ageMsMax) return knownMs;
     try {
       byte[] groups = Files.readAllBytes(Paths.get("/proc/self/cgroup"));
       Optional<String> unit = unitIn(new String(groups, StandardCharsets.UTF_8));
-      if (unit.isPresent()) knownMs = msIn(show(unit.get())).orElse(knownMs);
+      if (unit.isPresent())
+        knownMs = msIn(show(unit.get())).orElse(hasUnit() ? knownMs : DEFAULT_MS);
     } catch (IOException | SecurityException error) {
       LOG.debug("[session-mesh] the time to stop is not known", error);
     } catch (InterruptedException error) {
@@ -59,6 +63,11 @@ final class StopTimeout {
     }
     askedAt = Deadline.afterMs(0);
     return knownMs;
+  }
+
+  /** False until {@link #ms} has found one. */
+  synchronized boolean hasUnit() {
+    return knownMs > 0;
   }
 
   static Optional<String> unitIn(String controlGroups) {

@@ -42,6 +42,14 @@ class CheckIntervalsTest {
     assertEquals(seconds * 1_000, intervals.balancerMs(NOW_MS));
   }
 
+  @ParameterizedTest
+  @CsvSource({"other, 2, 25, 2", "other, 25, 2, 2", "haproxy, 25, 2, 25"})
+  void fastestPossibleBalancerDecidesARefusal(String name, int own, int monitor, long seconds) {
+    checkEvery(own, name);
+    checkEvery(monitor, "monitor");
+    assertEquals(seconds * 1_000, intervals.balancerMsMin(NOW_MS));
+  }
+
   @Test
   void clientCountsUntilItHasMissedThreeChecks() {
     checkEvery(10, "balancer");
