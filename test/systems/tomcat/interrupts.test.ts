@@ -44,6 +44,8 @@ describe.skipIf(missing)("a virtual thread on Java 25", { timeout: 120_000 }, ()
     await user.get(one, `/cancelled/keep?name=${name}`);
     // A read needs the sidecar only if another Tomcat has changed the session.
     await user.get(action === "get" ? other : one, "/set?name=x&value=old");
+    // That request ends a moment after its response, and would save the action's change only then.
+    expect((await user.get(other, "/get?name=x")).text).toBe("old");
     return async (query = "") => {
       const before = user.id;
       // Outside the session's own requests, each change is saved at once.

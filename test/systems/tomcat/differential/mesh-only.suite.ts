@@ -172,7 +172,8 @@ function secrets(started: () => MeshSite): void {
     const redis = await connectTo(sidecars[0]!.address, SIDECAR_PASSWORD);
     let stored = "";
     for (const key of (await redis.call("KEYS", "*")) as string[]) {
-      stored += String(await redis.call("HGETALL", key));
+      const isHash = (await redis.call("TYPE", key)) === "hash";
+      stored += String(await redis.call(isHash ? "HGETALL" : "GET", key));
     }
     expect(stored).toMatch(/n:REQUEST/);
     const cookies = [...signedOn.cookies, ...asked.cookies].filter(
@@ -286,13 +287,15 @@ function deploys(started: () => MeshSite): void {
     expect(await text(user, first, "/mixed/version")).toBe("mixed##1");
   });
 
-  test("listeners hear a session from before their start begin and expire", async () => {
+  test("listeners hear an older session begin at its first request here, and expire", async () => {
     const [first, second] = started().site.map(otherHost) as [Tomcat, Tomcat];
     const user = new Browser();
     await Promise.all([deploy(first, "again"), deploy(second, "again")]);
     await user.get(first, "/again/set?name=x&value=1");
     await redeploy(second, "again");
     const pairs = () => text(new Browser(), second, `/again/pairs?value=${user.id}`);
+    expect(await pairs()).toBe("");
+    await user.get(second, "/again/get?name=x");
     await expect.poll(pairs, PATIENT).toBe("+");
     await user.get(first, "/again/idle?value=1");
     await expect.poll(pairs, PATIENT).toBe("+-");
