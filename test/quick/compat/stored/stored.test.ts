@@ -50,7 +50,7 @@ async function expectOpens(fixture: Fixture, how: "stopped" | "crashed"): Promis
 
 test("every release has its fixture", () => {
   const versions =
-    "0.1.0 0.5.0 0.6.0 0.8.1 0.9.0 0.10.0 0.11.0 0.12.0 0.13.0 0.14.0 0.15.0 0.16.0 0.17.0 0.18.0 0.19.0 0.20.0 0.21.0".split(
+    "0.1.0 0.5.0 0.6.0 0.8.1 0.9.0 0.10.0 0.11.0 0.12.0 0.13.0 0.14.0 0.15.0 0.16.0 0.17.0 0.18.0 0.19.0 0.20.0 0.21.0 0.22.0".split(
       " ",
     );
   expect(FIXTURES.map(({ version }) => version)).toEqual(expect.arrayContaining(versions));
