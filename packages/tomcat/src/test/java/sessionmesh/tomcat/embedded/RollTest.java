@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +20,7 @@ import org.apache.catalina.startup.FailedContext;
 import org.apache.catalina.startup.HostConfig;
 import org.apache.catalina.startup.Tomcat;
 import org.apache.catalina.valves.RemoteIpValve;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,7 +124,8 @@ class RollTest {
 
   @Test
   void slowChecksStopNoRollWithoutAUnit() throws Exception {
-    assumeTrue(System.getenv("INVOCATION_ID") == null, "these tests run in a unit of systemd");
+    Assumptions.assumeTrue(
+        System.getenv("INVOCATION_ID") == null, "these tests run in a unit of systemd");
     Server server = site.start(manager -> manager.setNoticeMs(-1));
     Patience.until(
         "the interval is known",
