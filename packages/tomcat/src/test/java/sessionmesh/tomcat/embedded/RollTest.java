@@ -20,7 +20,6 @@ import org.apache.catalina.startup.FailedContext;
 import org.apache.catalina.startup.HostConfig;
 import org.apache.catalina.startup.Tomcat;
 import org.apache.catalina.valves.RemoteIpValve;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,9 +122,8 @@ class RollTest {
   }
 
   @Test
-  void slowChecksStopNoRollWithoutAUnit() throws Exception {
-    Assumptions.assumeTrue(
-        System.getenv("INVOCATION_ID") == null, "these tests run in a unit of systemd");
+  void slowChecksStopARollOnlyInAUnit() throws Exception {
+    // The notice is the default, and the site's long drain leaves no time to lengthen it.
     Server server = site.start(manager -> manager.setNoticeMs(-1));
     Patience.until(
         "the interval is known",
@@ -134,7 +132,13 @@ class RollTest {
           server.check();
           return !values(server, "", "checkIntervalMs").isEmpty();
         });
-    assertEquals(List.of(), values(server, "", "notice"));
+    // Some CI servers run their jobs in a unit.
+    Path groups = Path.of("/proc/self/cgroup");
+    boolean isInUnit =
+        Files.exists(groups)
+            && Files.readAllLines(groups).stream()
+                .anyMatch(line -> line.contains(":/system.slice/") && line.endsWith(".service"));
+    assertEquals(isInUnit ? List.of("short") : List.of(), values(server, "", "notice"));
   }
 
   @Test
