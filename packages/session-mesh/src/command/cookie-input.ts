@@ -36,13 +36,15 @@ async function readPiped(): Promise<string> {
   return savedText(bytes).text;
 }
 
-/** In its usual mode, a terminal silently cuts a line at 4,095 bytes, or at 1,023 on macOS. */
+/**
+ * In its usual mode, a terminal silently cuts a line at 4,095 bytes, or at 1,023 on macOS. That mode
+ * stays if standard error is redirected, because readline would echo the cookie into it.
+ */
 async function readTyped(): Promise<string> {
   const lines = createInterface({
     input: process.stdin,
     output: process.stderr,
     prompt: "Cookie or session id: ",
-    terminal: true,
   });
   lines.prompt();
   const { value = "" } = await lines[Symbol.asyncIterator]().next();

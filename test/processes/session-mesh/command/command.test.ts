@@ -1,7 +1,7 @@
 /** The built command against real nodes, as an operator uses it. */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import fastifyCookie from "@fastify/cookie";
@@ -140,6 +140,23 @@ test.runIf(process.platform === "linux")(
       0,
       expect.stringContaining("Found 1 live"),
     ]);
+  },
+);
+
+test.runIf(process.platform === "linux")(
+  "`sessions` keeps a typed cookie out of a redirected standard error",
+  async () => {
+    const id = await stored(await start("a"), { user: "ada" });
+    const log = join(tempFolder(), "log");
+    const terminal = new Program(
+      "script",
+      atTerminal(`${process.execPath} ${BIN} sessions --stdin 2>${log}`),
+    );
+    whenOver(() => terminal.stop());
+    terminal.child.stdin?.write(`sid=${id}\r`);
+    await terminal.exited;
+    expect(terminal.output).toContain("Found 1 live");
+    expect(readFileSync(log, "utf8")).toBe("Cookie or session id: ");
   },
 );
 
