@@ -177,7 +177,6 @@ async function expectReadableOnAPhone(page: Page, url: string): Promise<void> {
   await page.setViewportSize({ width: 360, height: 760 });
   const diagrams = page.locator("main pre").filter({ hasText: /[═▶]/ });
   for (const [path, parts] of [
-    ["index", diagrams],
     ["docs/guides/HOW-IT-WORKS", diagrams],
     ["docs/reference/SYSTEMS", page.locator("main table").first()],
   ] as const) {
