@@ -1,7 +1,7 @@
 /** Spring Security's ways to end a user's sessions, and the readiness, on two copies of an app. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { MINUTES, READINESS_PATH, until } from "../../kit/index.js";
-import { LinkedSidecars } from "../../kit/sidecars/linked-sidecars.js";
+import { ask, LinkedSidecars } from "../../kit/sidecars/linked-sidecars.js";
 import { IS_EXHAUSTIVE } from "../../kit/runner/repetition.js";
 import { PREVIOUS, PREVIOUS_VERSION } from "../compat/versions/build-previous.js";
 import { BOOTS, Builder, starter } from "../../kit/sites/spring-boot/build.js";
@@ -88,6 +88,14 @@ function logoutTests(): void {
     await round.end(two);
     expect(await round.seenOn(one)).toEqual(round.after);
     expect(two.program.output).not.toMatch(/SM_BOOT|ERROR/);
+  });
+
+  test("a new login is listed at once, also among thousands of keys", async () => {
+    const others = Array.from({ length: 3_000 }, (_, at) => [`other:${at}`, "1"]);
+    await ask(site.sidecars[0]!, "MSET", ...others.flat());
+    expect(await admin(one, "online?name=recent")).toBe("0");
+    await logIn(one, "recent");
+    expect(await admin(one, "online?name=recent")).toBe("1");
   });
 
   test("a login too many ends the oldest one", async () => {

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
-import org.apache.catalina.Session;
 import org.springframework.security.core.session.SessionInformation;
 import org.springframework.security.core.session.SessionRegistry;
 import org.springframework.security.core.session.SessionRegistryImpl;
@@ -99,8 +98,8 @@ final class MeshSessionRegistry extends SessionRegistryImpl {
     MeshManager manager = tomcat.manager();
     if (manager == null) return all;
     Map<String, Object> byName = new LinkedHashMap<>();
-    for (Session listed : manager.findSessions()) {
-      SessionLogin login = SessionLogin.find(manager, listed.getIdInternal());
+    for (String id : manager.currentSessionIds()) {
+      SessionLogin login = SessionLogin.find(manager, id);
       if (login != null) addPrincipals(login, byName);
     }
     SessionLogin requestLogin = SessionLogin.ofRequest(manager);

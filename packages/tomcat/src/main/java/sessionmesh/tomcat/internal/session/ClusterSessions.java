@@ -97,9 +97,18 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
 
   @Override
   public Set<String> keySet() {
+    return ids(false);
+  }
+
+  /** Returns the ids as {@link #keySet} does, but never from a cached listing. */
+  public Set<String> currentIds() {
+    return ids(true);
+  }
+
+  private Set<String> ids(boolean bypassCache) {
     Set<String> ids = new LinkedHashSet<>();
     try {
-      if (repository.isAvailable()) ids.addAll(readIds(services.sidecar.client, false));
+      if (repository.isAvailable()) ids.addAll(readIds(services.sidecar.client, bypassCache));
     } catch (MeshUnavailableException error) {
       services.outcomes.onOutage();
       for (MeshSession each : cache.liveSessions()) ids.add(each.getIdInternal());
