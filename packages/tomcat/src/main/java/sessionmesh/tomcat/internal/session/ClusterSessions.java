@@ -97,18 +97,9 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
 
   @Override
   public Set<String> keySet() {
-    return ids(false);
-  }
-
-  /** Returns the ids as {@link #keySet} does, but never from a cached listing. */
-  public Set<String> currentIds() {
-    return ids(true);
-  }
-
-  private Set<String> ids(boolean bypassCache) {
     Set<String> ids = new LinkedHashSet<>();
     try {
-      if (repository.isAvailable()) ids.addAll(readIds(services.sidecar.client, bypassCache));
+      if (repository.isAvailable()) ids.addAll(readIds(services.sidecar.client, false));
     } catch (MeshUnavailableException error) {
       services.outcomes.onOutage();
       for (MeshSession each : cache.liveSessions()) ids.add(each.getIdInternal());
@@ -134,13 +125,22 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
    */
   @Override
   public Set<Entry<String, Session>> entrySet() {
+    return listOncePerRequest(false).entrySet();
+  }
+
+  /** Returns the ids of {@link #entrySet}, but takes no listing from before the request. */
+  public Set<String> currentIds() {
+    return new LinkedHashSet<>(listOncePerRequest(true).keySet());
+  }
+
+  private Map<String, Session> listOncePerRequest(boolean bypassCache) {
     Exchange exchange = Exchange.currentOrCreate();
     Map<String, Session> all =
         exchange == null ? null : exchange.listedSessions(services.application.context);
-    if (all == null) all = list();
+    if (all == null) all = list(bypassCache);
     if (exchange != null) exchange.rememberListedSessions(services.application.context, all);
     all.values().removeIf(session -> !session.isValid());
-    return all.entrySet();
+    return all;
   }
 
   /**
@@ -204,11 +204,11 @@ public final class ClusterSessions extends AbstractMap<String, Session> {
     creatorVersions = updated;
   }
 
-  private Map<String, Session> list() {
+  private Map<String, Session> list(boolean bypassCache) {
     Map<String, Session> all = new LinkedHashMap<>();
     try {
       if (!repository.isAvailable()) return all;
-      for (String id : readIds(services.sidecar.client, false))
+      for (String id : readIds(services.sidecar.client, bypassCache))
         all.put(id, all.size() < EAGER_LOADS_MAX ? load(id) : lazyProxy(id));
     } catch (MeshUnavailableException error) {
       services.outcomes.onOutage();
