@@ -1,12 +1,11 @@
 /** P7 on a busy sticky site whose users click beside their own slow pages, with shipped settings. */
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { Crowd } from "../../../kit/crowd/crowd.js";
 import { areSplit, ItemShopper } from "../../../kit/crowd/item-shopper.js";
 import { Browser, MINUTES, READINESS_PATH, until } from "../../../kit/index.js";
-import { blocksOf } from "../../../kit/manual.js";
+import { blocksOf, sectionOf } from "../../../kit/manual.js";
 import {
   missingProxy,
   restartProxy,
@@ -14,18 +13,18 @@ import {
   startHaproxy,
 } from "../../../kit/sites/proxies.js";
 import { JAVA_21, missingFor } from "../../../kit/sites/tomcats.js";
-import { ROOT } from "../../../kit/sources.js";
 import { type Machine, prepareMachines } from "./machines.js";
 
 const noJava = existsSync(JAVA_21.command) ? undefined : "set JAVA21 to a `java` 21";
 const missing = missingProxy ?? noJava ?? missingFor("10") ?? missingFor("11");
 if (missing) process.stderr.write(`The hand-over on a busy site is not tested: ${missing}\n`);
 
-const GUIDE = readFileSync(join(ROOT, "docs/guides/TOMCAT-BY-HAND.md"), "utf8");
-const [BACKEND = ""] = blocksOf(GUIDE, "haproxy").filter((block) => block.includes("backend shop"));
-const [PROXY_PASS = ""] = blocksOf(GUIDE, "apache").filter((block) =>
-  block.includes(READINESS_PATH),
+const STEP = sectionOf(
+  "docs/guides/TOMCAT-BY-HAND.md",
+  "6. Configure Apache and the load balancer",
 );
+const BACKEND = blocksOf(STEP, "haproxy")[0]!;
+const PROXY_PASS = blocksOf(STEP, "apache")[0]!;
 
 const USERS = 60;
 const SLOW_PAGE_MS = 3_000;
